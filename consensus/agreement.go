@@ -142,7 +142,8 @@ func (a *agreement) attest() error {
 	signed := a.stages.signing.Begin(1)
 	own.Signature, err = a.cfg.Key.Sign(tx.AttestMessage(a.cfg.Founding.Hash, &own))
 	signed()
-	if a.unattested.Store(err != nil); err != nil {
+	a.unattested.Store(err != nil)
+	if err != nil {
 		return err
 	}
 	a.mu.Lock()
@@ -214,7 +215,8 @@ func (a *agreement) handleReport(from string, r tx.PeerReport) {
 		return
 	}
 	a.mu.Lock()
-	last, known := a.peer(from).latest, a.peer(from).version
+	last := a.peer(from).latest
+	known := a.peer(from).version
 	a.mu.Unlock()
 	if !r.Known.Equal(&known) &&
 		(r.Known.Validator != from || !tx.VerifyKnownVersion(a.cfg.Founding.Hash, &r.Known, v.NodeKey)) {
@@ -234,12 +236,16 @@ func (a *agreement) handleReport(from string, r tx.PeerReport) {
 	if !a.reachable(p) || p.latest.Stored.Run != r.Attestation.Stored.Run {
 		p.catchUpHeight = a.own.Height
 	}
-	p.lastReport, p.unfit = time.Now(), r.Unfit
-	p.wall, p.networkTime = a.clock.originOf(time.UnixMilli(r.Clock)), time.Time{}
+	p.lastReport = time.Now()
+	p.unfit = r.Unfit
+	p.wall = a.clock.originOf(time.UnixMilli(r.Clock))
+	p.networkTime = time.Time{}
 	if r.NetworkTime != 0 {
 		p.networkTime = a.clock.originOf(time.UnixMilli(r.NetworkTime))
 	}
-	p.syncTime, p.leader, p.latest = time.Duration(r.Sync), r.Leader, r.Attestation
+	p.syncTime = time.Duration(r.Sync)
+	p.leader = r.Leader
+	p.latest = r.Attestation
 	p.key = v.NodeKey
 	repeated := r.Attestation.Height == last.Height && bytes.Equal(r.Attestation.Hash, last.Hash)
 	if repeated && r.Disputed == p.disputed && (p.matched >= last.Height || p.differsAt != 0) {
@@ -295,7 +301,8 @@ func (a *agreement) waitAgreed(ctx context.Context, height uint64) error {
 	a.verifyUpTo(height)
 	for {
 		a.mu.Lock()
-		agreed, changed := a.agreedHeightLocked(), a.changed
+		agreed := a.agreedHeightLocked()
+		changed := a.changed
 		a.mu.Unlock()
 		if err := a.life.checkSuperseded(); err != nil {
 			return err
@@ -320,7 +327,8 @@ func (a *agreement) newestAttestations() []tx.Attestation {
 	a.verifyDeferred()
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	need, atSites := len(a.validators.voters())/2+1, a.sitesHeightLocked()
+	need := len(a.validators.voters())/2 + 1
+	atSites := a.sitesHeightLocked()
 	var best []tx.Attestation
 	for i := len(a.attestations[a.cfg.Name]) - 1; i >= 0; i-- {
 		own := a.attestations[a.cfg.Name][i]

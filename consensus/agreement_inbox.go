@@ -82,5 +82,6 @@ func (a *agreement) verifyDeferred() {
 	for _, d := range in.deferred {
 		a.handleReport(d.from, d.report)
 	}
-	in.deferred, in.scheduled = in.deferred[:0], false
+	in.deferred = in.deferred[:0]
+	in.scheduled = false
 }

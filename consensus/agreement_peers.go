@@ -173,7 +173,8 @@ func (a *agreement) majorityValue(reached func(name string, p *peer) uint64) uin
 // majorityAgrees reports whether a majority of voters is reachable and satisfies holds. If this node is a voter it
 // always counts, so the caller must check the condition for this node itself.
 func (a *agreement) majorityAgrees(holds func(*peer) bool) bool {
-	voters, count := a.validators.voters(), 0
+	voters := a.validators.voters()
+	count := 0
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	for _, v := range voters {
@@ -253,7 +254,8 @@ func (a *agreement) removalNotice() string {
 		return "was removed from the ledger's list of validators: stop it; " + rejoinAdvice
 	}
 	self, listed := a.validators.find(a.cfg.Name)
-	voters, refused := a.validators.voters(), 0
+	voters := a.validators.voters()
+	refused := 0
 	for _, v := range voters {
 		if a.peer(v.Name).refuses {
 			refused++

@@ -87,7 +87,8 @@ func (a *agreement) checkSitesLocked() error {
 		unreachable = append(unreachable, v.Site)
 	}
 	slices.Sort(unreachable)
-	return fmt.Errorf("%w, without which nothing is acknowledged (sites.acknowledged): start the validators in %s, or repair the network link from %s",
+	return fmt.Errorf("%w, without which nothing is acknowledged (sites.acknowledged): "+
+		"start the validators in %s, or repair the network link from %s",
 		ErrOneSite, strings.Join(slices.Compact(unreachable), " or "), site)
 }
 
@@ -104,7 +105,9 @@ func (a *agreement) checkSites() error {
 func (a *agreement) waitSites(ctx context.Context, height uint64) error {
 	for {
 		a.mu.Lock()
-		atSites, siteErr, changed := a.sitesHeightLocked(), a.checkSitesLocked(), a.changed
+		atSites := a.sitesHeightLocked()
+		siteErr := a.checkSitesLocked()
+		changed := a.changed
 		a.mu.Unlock()
 		if atSites >= height {
 			return nil

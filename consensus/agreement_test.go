@@ -198,7 +198,8 @@ func TestSuccessor(t *testing.T) {
 			}
 		}},
 		{name: "full disk, the primary site first", full: true, site: "Beijing", to: "n5", why: "no space"},
-		{name: "full disk, the primary site is down", full: true, site: "Beijing", to: "n2", why: "no space", peers: func(p map[string]*peer) { p["n5"].lastReport = time.Time{} }},
+		{name: "full disk, the primary site is down", full: true, site: "Beijing", to: "n2", why: "no space",
+			peers: func(p map[string]*peer) { p["n5"].lastReport = time.Time{} }},
 		{name: "unfit, says another part of the node", unfit: "its log is damaged", to: "n2", why: "its log is damaged"},
 		{name: "clock 3 s behind", wall: true, offsets: offset(3, 3, 3, 3), to: "n2", why: "-3s off"},
 		{name: "clock 3 s ahead", wall: true, offsets: offset(-3, -3, -3, -3), to: "n2", why: "3s off"},
@@ -212,7 +213,8 @@ func TestSuccessor(t *testing.T) {
 		{name: "not of the primary site", site: "Beijing", to: "n5", why: "primary site"},
 		{name: "of the primary site", site: "Wuhan"},
 		{name: "the primary site is full", site: "Beijing", peers: func(p map[string]*peer) { p["n5"].unfit = true }, why: "primary site"},
-		{name: "the primary site replays its log", site: "Beijing", peers: func(p map[string]*peer) { p["n5"].latest.Height = 73 }, why: "primary site"},
+		{name: "the primary site replays its log", site: "Beijing",
+			peers: func(p map[string]*peer) { p["n5"].latest.Height = 73 }, why: "primary site"},
 		{name: "a site that nobody has", site: "Lhasa", why: "primary site"},
 	} {
 		synctest.Test(t, func(t *testing.T) {
@@ -221,7 +223,9 @@ func TestSuccessor(t *testing.T) {
 			n.agreement.own.Height = 200
 			for i := range 4 {
 				p := n.agreement.peer(fmt.Sprint("n", i+2))
-				p.lastReport, p.agreed, p.latest.Height = time.Now(), 195, 195
+				p.lastReport = time.Now()
+				p.agreed = 195
+				p.latest.Height = 195
 				if test.offsets != nil {
 					p.wall = n.agreement.clock.originOf(time.Now().Add(test.offsets[i]))
 				}
@@ -257,7 +261,8 @@ func TestStalls(t *testing.T) {
 		n.cfg.Observer.Stalled = func(what string, took time.Duration) { stalls = append(stalls, fmt.Sprint(what, " ", took)) }
 		log := n.log
 		log.Log = slow
-		n.persisted.log, n.persisted.saving = slow, make(chan struct{}, 1)
+		n.persisted.log = slow
+		n.persisted.saving = make(chan struct{}, 1)
 		for _, slow.by = range []time.Duration{0, n.cfg.Timing.Lease / 2, n.cfg.Timing.Lease/2 + 1} {
 			must(t, log.StoreLog(entryOf(slow)), log.SetUint64(termKey, 3), log.Set([]byte("k"), nil), log.DeleteRange(1, 1))
 			n.agreement.stages.noteDelay("apply", slow.by)

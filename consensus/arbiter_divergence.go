@@ -115,7 +115,8 @@ type difference struct {
 // peer's. It returns an error unless they differ at the given height. Hashes are chained, so they match at every height
 // below the first difference and at none above it.
 func (a *arbiter) firstDifference(ctx context.Context, height uint64, peer string) (d difference, err error) {
-	for low, high, probe := uint64(0), height, height; low < high && probe > low; probe = low + (high-low)/2 {
+	low, high := uint64(0), height
+	for probe := height; low < high && probe > low; probe = low + (high-low)/2 {
 		own, theirs, err := a.hashes(ctx, probe, peer)
 		if err != nil {
 			return d, err

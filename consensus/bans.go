@@ -52,7 +52,8 @@ type banList struct {
 func (bl *banList) noteRefusal(from string, why error) {
 	bl.mu.Lock()
 	defer bl.mu.Unlock()
-	now, before := time.Now(), bl.bans[from]
+	now := time.Now()
+	before := bl.bans[from]
 	switch why.(type) {
 	case violation:
 		bl.bans[from] = ban{since: now}

@@ -193,12 +193,14 @@ func (c *networkClock) establish(r clockReadings, own, agreed time.Time, ok bool
 	}
 	switch {
 	case ok && (len(r.networkTimes) == 0 || r.hasNetworkTime(agreed)):
-		c.state, c.origin = clockEstablished, agreed
+		c.state = clockEstablished
+		c.origin = agreed
 	case len(r.walls) <= r.voters/2:
 		c.quiet = c.updated
 	case len(r.walls) < r.voters && c.updated-c.quiet < 4*c.lease: // the others may yet report
 	case len(r.networkTimes) > 0:
-		c.state, c.origin = clockEstablished, slices.MinFunc(r.networkTimes, func(a, b time.Time) int {
+		c.state = clockEstablished
+		c.origin = slices.MinFunc(r.networkTimes, func(a, b time.Time) int {
 			return int(a.Sub(own).Abs().Milliseconds() - b.Sub(own).Abs().Milliseconds())
 		})
 	default:

@@ -107,12 +107,14 @@ func (d *discovery) pollVoters(ctx context.Context) (found []tx.Validator, outda
 			}
 			at := slices.IndexFunc(votes, func(o vote) bool { return o.validator.Equal(&v) })
 			if at < 0 {
-				votes, at = append(votes, vote{validator: v}), len(votes)
+				at = len(votes)
+				votes = append(votes, vote{validator: v})
 			}
 			votes[at].count++
 		}
 	}
-	listed, anyUnknown := d.validators.all(), false
+	listed := d.validators.all()
+	anyUnknown := false
 	for _, o := range votes {
 		known := slices.ContainsFunc(listed, func(w tx.Validator) bool { return w.Equal(&o.validator) })
 		switch {
@@ -147,5 +149,6 @@ func (d *discovery) introductionAdvice(height uint64) string {
 	if d.unverifiedHeight.Load() <= height {
 		return ""
 	}
-	return `; too few of the voters known here signed the leader's snapshot: if this lasts, restart with --introduce (see "carbonledger introduction")`
+	return `; too few of the voters known here signed the leader's snapshot: ` +
+		`if this lasts, restart with --introduce (see "carbonledger introduction")`
 }

@@ -69,7 +69,8 @@ func (d *disputes) doubleSigners() (names []string) {
 // warnings returns a warning for each proof of double signing, and a fork warning if receipts are withheld and no proof
 // explains why. The fork warning accuses no validator, because that requires a proof.
 func (d *disputes) warnings() (all []warning.Warning) {
-	verdict, explained := d.book.Verdict(), false
+	verdict := d.book.Verdict()
+	explained := false
 	for _, p := range d.book.Proofs() {
 		v, _ := d.validators.find(p.Validator())
 		disputed := verdict.Height != 0 && (slices.Contains(verdict.Excluded, v.Name) || d.book.Opposes(v))

@@ -166,7 +166,8 @@ func (f *failover) poll(ctx context.Context, term uint64) (rank int) {
 	lease := f.cfg.Timing.Lease
 	ctx, cancel := context.WithTimeout(ctx, 3*lease/4)
 	defer cancel()
-	voters, leader := f.raft.voters(), f.raft.leader()
+	voters := f.raft.voters()
+	leader := f.raft.leader()
 	own := slices.IndexFunc(voters, func(s raft.Server) bool { return s.ID == f.cfg.serverID() })
 	if own < 0 {
 		return -1

@@ -101,7 +101,11 @@ func (mf *messageFilter) deliver(ctx context.Context, from string, rpc raft.RPC)
 		mf.refusals.note(from, mf.stores.ledger().Head().Height, err)
 		if errors.Is(err, errSnapshotHeld) {
 			term := mf.persisted.stored().Term
-			rpc.Respond(&raft.InstallSnapshotResponse{RPCHeader: raft.RPCHeader{ProtocolVersion: m.ProtocolVersion}, Term: term, Success: m.Term >= term}, nil)
+			rpc.Respond(&raft.InstallSnapshotResponse{
+				RPCHeader: raft.RPCHeader{ProtocolVersion: m.ProtocolVersion},
+				Term:      term,
+				Success:   m.Term >= term,
+			}, nil)
 			return true
 		}
 		if err != nil {
@@ -124,7 +128,8 @@ func (mf *messageFilter) deliver(ctx context.Context, from string, rpc raft.RPC)
 		rpc.Respond(nil, err)
 		return true
 	}
-	answer, undoSender := make(chan raft.RPCResponse, 1), func() {}
+	answer := make(chan raft.RPCResponse, 1)
+	undoSender := func() {}
 	if m, ok := rpc.Command.(*raft.AppendEntriesRequest); ok && len(m.Entries) > 0 {
 		undoSender = mf.recordSender(from, m.Entries)
 		defer mf.history.coverStaleTail(m.Entries[0].Index)()
@@ -142,7 +147,8 @@ func (mf *messageFilter) deliver(ctx context.Context, from string, rpc raft.RPC)
 		case ok && deferred:
 			// Success would acknowledge entries that were not stored, and a refusal would make the leader send older
 			// ones. After an error it repeats the request.
-			r.Response, r.Error = nil, fmt.Errorf("%s has not yet executed the block behind the configuration in entry %d",
+			r.Response = nil
+			r.Error = fmt.Errorf("%s has not yet executed the block behind the configuration in entry %d",
 				mf.cfg.Name, mf.deferred.entry)
 		}
 		rpc.Respond(r.Response, r.Error)
@@ -244,15 +250,20 @@ func (mf *messageFilter) conflictAdvice() string {
 func (mf *messageFilter) recordSender(from string, entries []*raft.Log) (undo func()) {
 	mf.mu.Lock()
 	defer mf.mu.Unlock()
-	sender, blockSender, conflict := mf.sender, mf.blockSender, mf.conflict
-	mf.sender, mf.conflict = from, nil
+	sender := mf.sender
+	blockSender := mf.blockSender
+	conflict := mf.conflict
+	mf.sender = from
+	mf.conflict = nil
 	if slices.ContainsFunc(entries, func(e *raft.Log) bool { return e.Type == raft.LogCommand }) {
 		mf.blockSender = from
 	}
 	return func() {
 		mf.mu.Lock()
 		defer mf.mu.Unlock()
-		mf.sender, mf.blockSender, mf.conflict = sender, blockSender, conflict
+		mf.sender = sender
+		mf.blockSender = blockSender
+		mf.conflict = conflict
 	}
 }
 
@@ -325,7 +336,8 @@ func (mf *messageFilter) check(from string, rpc *raft.RPC) (deferred bool, err e
 // committed, blocks must have a timely stamp, and configurations must follow from the ledger's validator lists.
 // deferred reports that it cut m.Entries short before a configuration that it cannot validate yet.
 func (mf *messageFilter) checkEntries(m *raft.AppendEntriesRequest) (deferred bool, err error) {
-	executed, term := max(mf.persisted.stored().Executed, mf.raft.CommitIndex()), m.PrevLogTerm
+	executed := max(mf.persisted.stored().Executed, mf.raft.CommitIndex())
+	term := m.PrevLogTerm
 	replacing := false // if one entry may be replaced, so may those after it
 	for i, e := range m.Entries {
 		if e == nil || e.Index != m.PrevLogEntry+1+uint64(i) || e.Term < term {
@@ -400,7 +412,8 @@ func (mf *messageFilter) checkReplacement(m *raft.AppendEntriesRequest, e *raft.
 // not executed yet. It returns a violation instead once all earlier blocks are executed and ten leases have passed
 // without progress.
 func (mf *messageFilter) deferConfiguration(m *raft.AppendEntriesRequest, i int) (bool, error) {
-	lease, executed := mf.cfg.Timing.Lease, mf.persisted.stored().Executed
+	lease := mf.cfg.Timing.Lease
+	executed := mf.persisted.stored().Executed
 	current := deferredConfiguration{m.Entries[i].Index, executed, mf.deferred.since}
 	if current != mf.deferred || mf.stages.applying.Load() {
 		current.since = time.Now()

@@ -71,7 +71,10 @@ func (lh *localHistory) commitEvidence(entry uint64) commitEvidence {
 func (mf *messageFilter) isCommitted(entry, term uint64) bool {
 	ctx, cancel := context.WithTimeout(mf.life.ctx, mf.cfg.Timing.Lease/2)
 	defer cancel()
-	voters, executed, most, during := mf.raft.voters(), 0, 0, map[uint64]int{}
+	voters := mf.raft.voters()
+	executed := 0
+	most := 0
+	during := map[uint64]int{}
 	for _, a := range poll(ctx, voters, mf.asker.askFunc(ctx, question{Entry: entry})) {
 		if mf.provesExecuted(a.Seen, entry) { // this node must not sign another block in its place
 			mf.persisted.noteExecuted(a.Seen.Stored.Executed)

@@ -26,7 +26,8 @@ func (ft *fitness) watchDisk() {
 	}
 	free, err := ft.cfg.FreeDisk()
 	if err == nil && free < ft.cfg.MinFreeDisk {
-		err = fmt.Errorf("consensus: %w: the data directory of %s has %d MiB free, the minimum is %d MiB: free some space, or submit to another node",
+		err = fmt.Errorf("consensus: %w: the data directory of %s has %d MiB free, the minimum is %d MiB: "+
+			"free some space, or submit to another node",
 			ErrDiskFull, ft.cfg.Name, free>>20, ft.cfg.MinFreeDisk>>20)
 	} else if err != nil {
 		err = fmt.Errorf("consensus: %w: the free space of the data directory is not known: %v", ErrDiskFull, err)

@@ -63,7 +63,10 @@ func (f *followers) appended(name raft.ServerAddress, m *raft.AppendEntriesReque
 // caller calls done when the transfer ends.
 func (f *followers) sending(name raft.ServerAddress, m *raft.InstallSnapshotRequest) (done func()) {
 	f.update(name, func(fl *follower) {
-		fl.matchIndex, fl.term, fl.receiving, fl.snapshotBytes = m.LastLogIndex, 0, true, uint64(m.Size)
+		fl.matchIndex = m.LastLogIndex
+		fl.term = 0
+		fl.receiving = true
+		fl.snapshotBytes = uint64(m.Size)
 	})
 	return func() { f.update(name, func(fl *follower) { fl.receiving = false }) }
 }
@@ -104,7 +107,8 @@ func (f *followers) oldestNeeded(first uint64) (oldest, snapshotBytes uint64) {
 	for _, fl := range f.all {
 		// A follower does not answer heartbeats while it installs a snapshot.
 		if fl.matchIndex > 0 && fl.matchIndex+1 >= first && (fl.receiving || time.Since(fl.replied) < rpcTimeout) {
-			oldest, snapshotBytes = min(oldest, fl.matchIndex), max(snapshotBytes, fl.snapshotBytes)
+			oldest = min(oldest, fl.matchIndex)
+			snapshotBytes = max(snapshotBytes, fl.snapshotBytes)
 		}
 	}
 	return oldest, snapshotBytes

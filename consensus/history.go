@@ -47,7 +47,8 @@ func (lh *localHistory) heightAfter(entry uint64) (height uint64, err error) {
 	if err != nil {
 		return 0, err
 	}
-	height, at := v.Head().Height, v.AppliedIndex()
+	height = v.Head().Height
+	at := v.AppliedIndex()
 	if err := v.Close(); err != nil {
 		return 0, err
 	}
@@ -132,7 +133,9 @@ func (lh *localHistory) skipCompacted(m *raft.AppendEntriesRequest) (adjoins boo
 	}
 	for len(m.Entries) > 0 && m.Entries[0] != nil && m.Entries[0].Index == m.PrevLogEntry+1 &&
 		m.PrevLogEntry < snapshotIndex {
-		m.PrevLogEntry, m.PrevLogTerm, m.Entries = m.Entries[0].Index, m.Entries[0].Term, m.Entries[1:]
+		m.PrevLogEntry = m.Entries[0].Index
+		m.PrevLogTerm = m.Entries[0].Term
+		m.Entries = m.Entries[1:]
 	}
 	if m.PrevLogEntry < snapshotIndex {
 		m.LeaderCommitIndex = 0
@@ -216,8 +219,9 @@ func joinLog(log Log, snapshots raft.SnapshotStore) error {
 	case last < snapshotIndex:
 		return log.DeleteRange(first, last)
 	case first > snapshotIndex+1:
-		return fmt.Errorf("consensus: the Raft log begins at entry %d, the newest readable snapshot ends at entry %d: put the node's snapshots back, "+
-			"or rejoin as a new validator with an empty data directory (\"carbonledger init node\")", first, snapshotIndex)
+		return fmt.Errorf("consensus: the Raft log begins at entry %d, the newest readable snapshot ends at entry %d: "+
+			"put the node's snapshots back, or rejoin as a new validator with an empty data directory "+
+			"(\"carbonledger init node\")", first, snapshotIndex)
 	}
 	return nil
 }

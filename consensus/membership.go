@@ -40,7 +40,8 @@ type membership struct {
 
 // reconfigure moves Raft's configuration one step towards the ledger's list of validators.
 func (mb *membership) reconfigure() {
-	have, lease := mb.raft.GetConfiguration().Configuration().Servers, mb.cfg.Timing.Lease
+	have := mb.raft.GetConfiguration().Configuration().Servers
+	lease := mb.cfg.Timing.Lease
 	running := func(s raft.Server) bool {
 		return s.ID == mb.cfg.serverID() || mb.followers.reachable(s.Address, lease)
 	}

@@ -127,7 +127,8 @@ func (mb *membership) check(ctx context.Context, request []tx.Verified) error {
 			return refuse(then.transaction, err)
 		}
 	}
-	began, height := time.Now(), mb.stores.ledger().Head().Height
+	began := time.Now()
+	height := mb.stores.ledger().Head().Height
 	twoReports := mb.cfg.Timing.Lease / 2
 	waiting, cancel := context.WithTimeout(ctx, max(reportWait, twoReports))
 	defer cancel()
@@ -183,7 +184,8 @@ func (mb *membership) outcomesOf(request []tx.Verified) ([]clusterConfig, error)
 // healthSince returns the health of each validator, by name. A peer is up if it has reported after since, and is
 // neither diverged nor banned. It is behind if it has not executed height, or follows another leader.
 func (mb *membership) healthSince(validators []tx.Validator, since time.Time, height uint64) map[string]quorum.Member {
-	leader, banned := mb.raft.leader(), mb.bans.names()
+	leader := mb.raft.leader()
+	banned := mb.bans.names()
 	view := mb.agreement.view()
 	health := map[string]quorum.Member{}
 	for _, v := range validators {

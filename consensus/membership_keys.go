@@ -53,7 +53,8 @@ func (mb *membership) checkKeys(ctx context.Context, now clusterConfig, outcomes
 			// A validator with a new node key is not running, and checkRunning has counted it so.
 			rotated := !bytes.Equal(old.CosignKey, v.CosignKey) && bytes.Equal(old.NodeKey, v.NodeKey)
 			if (rotated || !old.Voter && held()[v.Name] != nil) && lacks(v.Name, v.CosignKey) {
-				return then.transaction, fmt.Errorf(`%s is not running with this cosigning key: start it, and use the line in the file "validator" of its data directory`, v.Name)
+				return then.transaction, fmt.Errorf(`%s is not running with this cosigning key: `+
+					`start it, and use the line in the file "validator" of its data directory`, v.Name)
 			}
 			if then.logKey != nil && lacks(v.Name, then.logKey) {
 				without = append(without, v.Name)
@@ -61,7 +62,8 @@ func (mb *membership) checkKeys(ctx context.Context, now clusterConfig, outcomes
 		}
 		running := func(name string) bool { _, answered := held()[name]; return answered }
 		if slices.ContainsFunc(without, running) || len(voters)-len(without) <= len(voters)/2 {
-			return then.transaction, fmt.Errorf(`this log key is not installed on %s: run "carbonledger init log-key" there, and restart`, strings.Join(without, ", "))
+			return then.transaction, fmt.Errorf(`this log key is not installed on %s: `+
+				`run "carbonledger init log-key" there, and restart`, strings.Join(without, ", "))
 		}
 	}
 	return 0, nil

@@ -109,9 +109,11 @@ func outcomes(v *state.View, transactions map[int]tx.Verified) ([]clusterConfig,
 	all := []clusterConfig{{validators: validators, sites: sites}}
 	prepared := map[string][]tx.Operation{}
 	for _, position := range slices.Sorted(maps.Keys(transactions)) {
-		t, reached := transactions[position], slices.Clone(all)
+		t := transactions[position]
+		reached := slices.Clone(all)
 		for _, o := range t.Body().Operations {
-			operations, next := []tx.Operation{o}, []clusterConfig(nil)
+			operations := []tx.Operation{o}
+			var next []clusterConfig
 			if p := o.GetPrepare(); p != nil {
 				id := t.ID()
 				prepared[string(id[:])] = p.Operations

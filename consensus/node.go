@@ -96,7 +96,8 @@ func (n *Node) start() error {
 	if cfg.Superseded != "" {
 		n.life.supersede(cfg.Superseded)
 	}
-	if n.fsm.reloadValidators(); n.validators.listed.Load() == nil { // the list of validators could not be read
+	n.fsm.reloadValidators()
+	if n.validators.listed.Load() == nil { // the list of validators could not be read
 		return n.life.failure()
 	}
 	if r := cfg.Refounding; r != nil && n.stores.ledger().Head().Height <= r.Kept.Height {

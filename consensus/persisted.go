@@ -84,7 +84,9 @@ func loadPersistedState(log Log) (*persistedState, error) {
 			return nil, fmt.Errorf("consensus: read the persisted peer state: %w", err)
 		}
 	}
-	m.attestations, m.own.Executed, m.ends = s.Known, s.Executed, s.Ends
+	m.attestations = s.Known
+	m.own.Executed = s.Executed
+	m.ends = s.Ends
 	m.disputes = func() dispute.Saved { return s.Disputes }
 	if m.own.Start, err = countBoot(log); err != nil {
 		return nil, err
@@ -125,7 +127,8 @@ func (ps *persistedState) keepAttestation(id raft.ServerID, a tx.Attestation) {
 	if ok && (old.Stored == a.Stored || a.Stored.Start < old.Stored.Start || lostData(&old.Stored, &a.Stored, nil) != "") {
 		return
 	}
-	ps.attestations[id], ps.dirty = a, true
+	ps.attestations[id] = a
+	ps.dirty = true
 }
 
 // noteStored records that this node's log has reached the entry with the given term and index, unless a later entry is
@@ -134,7 +137,9 @@ func (ps *persistedState) noteStored(term, index, leaderTerm uint64) {
 	ps.mu.Lock()
 	defer ps.mu.Unlock()
 	if endsBefore(&ps.own, term, index) {
-		ps.own.EntryTerm, ps.own.Entry, ps.own.Office = term, index, leaderTerm
+		ps.own.EntryTerm = term
+		ps.own.Entry = index
+		ps.own.Office = leaderTerm
 	}
 }
 
@@ -171,7 +176,8 @@ func (ps *persistedState) noteExecuted(index uint64) {
 	ps.mu.Lock()
 	defer ps.mu.Unlock()
 	if ps.own.Executed < index {
-		ps.own.Executed, ps.dirty = index, true
+		ps.own.Executed = index
+		ps.dirty = true
 	}
 }
 

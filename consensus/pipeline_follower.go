@@ -113,7 +113,8 @@ func readFrames(ctx context.Context, conn net.Conn, room *semaphore.Weighted, ar
 		_ = conn.SetReadDeadline(time.Time{})
 		var parts valueCounter
 		parts.begin()
-		if decoder.ResetBytes(raw); err != nil || !parts.consume(raw) || decoder.Decode(&f.appendFrame) != nil {
+		decoder.ResetBytes(raw)
+		if err != nil || !parts.consume(raw) || decoder.Decode(&f.appendFrame) != nil {
 			return
 		}
 		if f.Append != nil {

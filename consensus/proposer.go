@@ -132,7 +132,8 @@ func (pr *proposer) lead(ctx context.Context) {
 	defer pr.pool.shut(ErrNoLeader)
 	idle := time.NewTicker(max(pr.cfg.Timing.Idle/4, time.Millisecond))
 	defer idle.Stop()
-	last, behind := time.Now().Add(-pr.cfg.Timing.Idle/4), time.Time{}
+	last := time.Now().Add(-pr.cfg.Timing.Idle / 4)
+	var behind time.Time
 	for {
 		if pr.agreement.peerLags() {
 			behind = time.Now()

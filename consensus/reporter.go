@@ -81,7 +81,8 @@ func (rp *reporter) reportOver(ctx context.Context, conn net.Conn) {
 	// The peer sends nothing, so this read only detects a closed stream. A peer that was paused for long closes it, and
 	// writes would not notice until the peer's window is full, a minute later.
 	rp.life.run(func(context.Context) { _, _ = conn.Read(make([]byte, 1)); conn.Close() })
-	to, every := bufio.NewWriter(conn), rp.cfg.Timing.Lease/4
+	to := bufio.NewWriter(conn)
+	every := rp.cfg.Timing.Lease / 4
 	tick := time.NewTimer(every)
 	defer tick.Stop()
 	for moved := true; ; {
@@ -112,7 +113,8 @@ func (rp *reporter) reportOver(ctx context.Context, conn net.Conn) {
 		if err != nil {
 			panic(fmt.Sprintf("consensus: encode a report: %v", err))
 		}
-		if writeList(to, [][]byte{raw}); to.Flush() != nil {
+		writeList(to, [][]byte{raw})
+		if to.Flush() != nil {
 			return
 		}
 		if moved = rp.awaitNewHead(ctx, own.Height, tick.C); ctx.Err() != nil {
@@ -144,7 +146,8 @@ func (rp *reporter) awaitNewHead(ctx context.Context, height uint64, tick <-chan
 func (rp *reporter) serveReports(conn net.Conn) {
 	defer conn.Close()
 	limited := &io.LimitedReader{R: conn}
-	from, name := bufio.NewReader(limited), conn.RemoteAddr().String()
+	from := bufio.NewReader(limited)
+	name := conn.RemoteAddr().String()
 	next := func() bool {
 		limited.N = maxReportBytes
 		_ = conn.SetReadDeadline(time.Now().Add(8 * rp.cfg.Timing.Lease))

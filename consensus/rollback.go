@@ -53,7 +53,8 @@ func (rc *rollbackCheck) run(ctx context.Context) error {
 		if self, _ := named(known, rc.cfg.Name); self.Voter && rc.validators.isVoter() {
 			need--
 		}
-		last, refused := "", 0
+		last := ""
+		refused := 0
 		for _, v := range known {
 			if v.Name == rc.cfg.Name || answered[v.Name] || len(answered) >= need {
 				continue
@@ -96,9 +97,11 @@ func lostData(had, has *tx.Stored, starts []startRecord) string {
 	copied := len(starts) > 0 && had.Start >= starts[0].Boot && !slices.Contains(starts, startRecord{had.Start, had.Run})
 	switch {
 	case had.Start > has.Start || copied || had.Start == has.Start && had.Run != has.Run:
-		return fmt.Sprintf("has its signature of start number %d, this is number %d: the data directory was rolled back or copied", had.Start, has.Start)
+		return fmt.Sprintf("has its signature of start number %d, this is number %d: "+
+			"the data directory was rolled back or copied", had.Start, has.Start)
 	case endsBefore(has, had.EntryTerm, had.Entry) && had.Office >= has.Term:
-		return fmt.Sprintf("has its signature of entry %d of term %d, its log ends at entry %d of term %d", had.Entry, had.EntryTerm, has.Entry, has.EntryTerm)
+		return fmt.Sprintf("has its signature of entry %d of term %d, its log ends at entry %d of term %d",
+			had.Entry, had.EntryTerm, has.Entry, has.EntryTerm)
 	}
 	return ""
 }

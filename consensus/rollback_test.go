@@ -146,7 +146,8 @@ func TestMemory(t *testing.T) {
 	must(t, m.enterTerm(8, raft.NewInmemSnapshotStore()))
 	m.noteStored(4, 70, 8) // older than the recorded entry
 	m.noteExecuted(30)
-	if own := m.stored(); own.Start != 2 || own.Run == first.Run || own.Term != 8 || own.EntryTerm != 5 || own.Entry != 50 || own.Office != 6 || own.Executed != 40 {
+	if own := m.stored(); own.Start != 2 || own.Run == first.Run || own.Term != 8 ||
+		own.EntryTerm != 5 || own.Entry != 50 || own.Office != 6 || own.Executed != 40 {
 		t.Errorf("the second start: %+v", own)
 	}
 	must(t, log.Close())
@@ -158,7 +159,8 @@ func TestTellsOnlyOwners(t *testing.T) {
 	n := member(t, 4, 0)
 	v, _ := n.validators.find("n2")
 	id := server(v).ID
-	n.persisted.keepAttestation(id, attest("n2", 1, make([]byte, 32), tx.Stored{Start: 1, Run: 1, EntryTerm: 1, Entry: 5, Office: 1}).Attestation)
+	first := attest("n2", 1, make([]byte, 32), tx.Stored{Start: 1, Run: 1, EntryTerm: 1, Entry: 5, Office: 1}).Attestation
+	n.persisted.keepAttestation(id, first)
 	next := attest("n2", 1, make([]byte, 32), tx.Stored{Start: 2, Run: 2, EntryTerm: 1, Entry: 5, Office: 1}).Attestation
 	for _, from := range []string{"n3", "n", "", "n22"} {
 		if a := n.responder.answer(from, question{Seen: string(id), Report: &next}); a.Missing == "" || a.Seen != nil {
@@ -168,7 +170,8 @@ func TestTellsOnlyOwners(t *testing.T) {
 	forged := next
 	forged.Stored.Start = 1 << 40
 	for _, r := range []*tx.Attestation{&forged, &next} {
-		if a := n.responder.answer("n2", question{Seen: string(id), Report: r}); a.Missing != "" || a.Seen == nil || a.Seen.Stored.Entry != 5 || a.Seen.Stored.Start != 1 {
+		a := n.responder.answer("n2", question{Seen: string(id), Report: r})
+		if a.Missing != "" || a.Seen == nil || a.Seen.Stored.Entry != 5 || a.Seen.Stored.Start != 1 {
 			t.Errorf("it is told %+v", a)
 		}
 	}

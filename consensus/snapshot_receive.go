@@ -47,7 +47,8 @@ func (sr *snapshotReceiver) checkHead(m *raft.InstallSnapshotRequest, from io.Re
 		Index: m.LastLogIndex, Term: m.LastLogTerm, ConfigurationIndex: m.ConfigurationIndex, Configuration: m.Configuration,
 		Height: head.Height, Hash: head.Hash,
 	}
-	voters, count := sr.validators.currentVoters(), 0
+	voters := sr.validators.currentVoters()
+	count := 0
 	if r := sr.cfg.Refounding; r != nil && head.Height == r.Kept.Height+1 {
 		voters = votersOf(r.Validators) // only the survivor could sign the first snapshot of a forced recovery
 	}
@@ -58,7 +59,8 @@ func (sr *snapshotReceiver) checkHead(m *raft.InstallSnapshotRequest, from io.Re
 	}
 	if count <= len(voters)/2 || head.Index > m.LastLogIndex {
 		sr.discovery.snapshotUnverified(head.Height)
-		return nil, head, fmt.Errorf("the snapshot of height %d is signed by %d of the %d voters that are known here", head.Height, count, len(voters))
+		return nil, head, fmt.Errorf("the snapshot of height %d is signed by %d of the %d voters that are known here",
+			head.Height, count, len(voters))
 	}
 	if term, err := sr.history.termOf(m.LastLogIndex); err != nil {
 		return nil, head, err

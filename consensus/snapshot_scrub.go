@@ -52,7 +52,8 @@ func (sn *snapshotter) scrubSnapshots(ctx context.Context) {
 		// A peer's report counts too, because checksums do not reveal a file that was damaged before it was copied.
 		name := sn.scrub.reported.Swap(nil)
 		if name != nil && *name == sn.history.snapshotName() && found == nil && time.Since(lastPeerReport) > peerReportGap {
-			found, lastPeerReport = errors.New("a peer found the snapshot damaged"), time.Now()
+			found = errors.New("a peer found the snapshot damaged")
+			lastPeerReport = time.Now()
 		}
 		for wait := shortestScrubGap; found != nil && ctx.Err() == nil && !sn.replaceSnapshot(ctx, found); wait = min(2*wait, time.Hour) {
 			pause(ctx, wait)
@@ -126,7 +127,8 @@ func (sn *snapshotter) renewSnapshot(ctx context.Context) (name string, err erro
 		}
 		sn.cfg.Snapshots.Unshare()
 		err := sn.takeSnapshot(false)
-		if sn.snapshotting.Store(false); err == nil {
+		sn.snapshotting.Store(false)
+		if err == nil {
 			break
 		} else if !tooEarly(err) {
 			return "", fmt.Errorf("consensus: take a snapshot: %w", err)

@@ -25,7 +25,8 @@ const signingTimeout = 30 * time.Second
 func (sn *snapshotter) collectSignatures(ctx context.Context, label tx.Snapshot) (map[string][]byte, error) {
 	ctx, cancel := context.WithTimeout(ctx, signingTimeout)
 	defer cancel()
-	signed, why := map[string][]byte{}, error(nil)
+	signed := map[string][]byte{}
+	var why error
 	for {
 		voters := sn.validators.voters()
 		type vote struct {
@@ -44,7 +45,8 @@ func (sn *snapshotter) collectSignatures(ctx context.Context, label tx.Snapshot)
 				votes <- vote{v.Name, signature, err}
 			}()
 		}
-		count, found := 0, map[string][]byte{}
+		count := 0
+		found := map[string][]byte{}
 		var refusals error
 		for range voters {
 			v := <-votes
@@ -112,8 +114,10 @@ func (sn *snapshotter) signLabel(s *tx.Snapshot) ([]byte, error) {
 		return nil, errors.Join(fmt.Errorf("consensus: entry %d leaves height %d here", s.Index, height), err)
 	}
 	var e raft.Log
-	if err := sn.cfg.Log.GetLog(s.ConfigurationIndex, &e); errors.Is(err, raft.ErrLogNotFound) && own.ConfigurationIndex == s.ConfigurationIndex {
-		e.Type, e.Data = raft.LogConfiguration, raft.EncodeConfiguration(own.Configuration)
+	if err := sn.cfg.Log.GetLog(s.ConfigurationIndex, &e); errors.Is(err, raft.ErrLogNotFound) &&
+		own.ConfigurationIndex == s.ConfigurationIndex {
+		e.Type = raft.LogConfiguration
+		e.Data = raft.EncodeConfiguration(own.Configuration)
 	} else if err != nil {
 		return nil, fmt.Errorf("consensus: read the configuration of entry %d: %w", s.ConfigurationIndex, err)
 	}

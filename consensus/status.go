@@ -85,7 +85,8 @@ func (hm *healthMonitor) status(peers surveyResult) Status {
 		s.Site, s.Voter = me.Site, me.Voter
 	}
 	if r := hm.raft.running(); r != nil {
-		s.Role, s.Leader = r.State().String(), hm.raft.leader()
+		s.Role = r.State().String()
+		s.Leader = hm.raft.leader()
 		if hm.stall.yielded.Load() { // a stalled leader has given up leadership, but Raft's main loop may be blocked
 			s.Role = raft.Follower.String()
 		}
@@ -95,7 +96,8 @@ func (hm *healthMonitor) status(peers surveyResult) Status {
 			s.Pending = pendingMembership(hm.validators.all(), future.Configuration().Servers)
 		}
 	}
-	s.Clock, s.SnapshotProblem = hm.timekeeper.status(), hm.snapshotter.problem()
+	s.Clock = hm.timekeeper.status()
+	s.SnapshotProblem = hm.snapshotter.problem()
 	s.DoubleSigners = hm.disputes.doubleSigners()
 	excluded := hm.disputes.book.Verdict().Excluded
 	if !hm.agreement.signerDown() { // a failed signer has its own message and alert
@@ -121,7 +123,8 @@ func (hm *healthMonitor) status(peers surveyResult) Status {
 		})
 	}
 	removal := hm.agreement.removalNotice()
-	s.Removed, s.Problem = removal != "", cmp.Or(removal, hm.notReadyReason(s, view, reachable))
+	s.Removed = removal != ""
+	s.Problem = cmp.Or(removal, hm.notReadyReason(s, view, reachable))
 	s.Serving = s.Problem == ""
 	if len(peers.silent) == 0 {
 		hm.wasReady = s.Serving
@@ -133,7 +136,8 @@ func (hm *healthMonitor) status(peers surveyResult) Status {
 	for _, w := range s.concerns {
 		s.Problem = strings.TrimPrefix(s.Problem+"; "+strings.TrimPrefix(w.String(), w.Subject+": "), "; ")
 	}
-	s.SitesAcknowledged, s.members = hm.validators.requiredSites.Load(), hm.members(view, up)
+	s.SitesAcknowledged = hm.validators.requiredSites.Load()
+	s.members = hm.members(view, up)
 	s.SurvivableSites, s.CriticalSites = warning.Losses(s.members, int(s.SitesAcknowledged), s.concerns)
 	return s
 }
@@ -173,7 +177,8 @@ func (hm *healthMonitor) notReadyReason(s Status, view peerView, up map[string]b
 	if s.Stalled != "" {
 		return "stalled: " + s.Stalled + " takes too long"
 	}
-	alive, voters := 0, hm.validators.voters()
+	alive := 0
+	voters := hm.validators.voters()
 	for _, v := range voters {
 		if up[v.Name] {
 			alive++
@@ -258,7 +263,8 @@ func (hm *healthMonitor) twoLeaders() string {
 // watchLeaders records whether the reachable validators follow different leaders, and since when. The duration matters
 // because they do so briefly after every election.
 func (hm *healthMonitor) watchLeaders() {
-	by, own := map[string][]string{}, hm.raft.leader()
+	by := map[string][]string{}
+	own := hm.raft.leader()
 	if own != "" {
 		by[own] = []string{hm.cfg.Name}
 	}

@@ -61,7 +61,8 @@ func TestReached(t *testing.T) {
 			for i, h := range test.others {
 				if h != silent {
 					p := n.agreement.peer(fmt.Sprint("n", i+2))
-					p.lastReport, p.height = time.Now(), h
+					p.lastReport = time.Now()
+					p.height = h
 				}
 			}
 			if got := n.agreement.clusterHeight(); got != test.want {
@@ -79,7 +80,8 @@ func TestTwoLeaders(t *testing.T) {
 			for range 10 {
 				for i, l := range leaders {
 					p := n.agreement.peer(fmt.Sprint("n", i+2))
-					p.lastReport, p.leader = time.Now(), l
+					p.lastReport = time.Now()
+					p.leader = l
 				}
 				n.health.watchLeaders()
 				time.Sleep(n.cfg.Timing.Lease / 2)
@@ -94,7 +96,8 @@ func TestTwoLeaders(t *testing.T) {
 		if got, want := afterReports("n2", "n4", "n4"), "two leaders: n2, according to n2; n4, according to n3 and n4"; got != want {
 			t.Errorf("%q, want %q", got, want)
 		}
-		if got, want := afterReports("n2", "n2", "\xff\n\x1b[2J"), `two leaders: \xff\n\x1b[2J, according to n4; n2, according to n2 and n3`; got != want {
+		if got, want := afterReports("n2", "n2", "\xff\n\x1b[2J"),
+			`two leaders: \xff\n\x1b[2J, according to n4; n2, according to n2 and n3`; got != want {
 			t.Errorf("with a liar's bytes for a name: %q, want %q", got, want)
 		}
 		if got := afterReports("n4", "n4", "n4"); got != "" {
@@ -118,7 +121,10 @@ func TestSlowDisk(t *testing.T) {
 				}
 				for name, sync := range map[string]time.Duration{"n2": n2, "n3": n3} {
 					p := n.agreement.peer(name)
-					p.lastReport, p.agreed, p.latest.Height, p.syncTime = time.Now(), 10, 10, sync
+					p.lastReport = time.Now()
+					p.agreed = 10
+					p.latest.Height = 10
+					p.syncTime = sync
 				}
 				to, _ = n.succession.choose(time.Hour)
 			}

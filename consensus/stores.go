@@ -394,7 +394,8 @@ func (s *stores) writeJSON(name string, v any) error {
 	if err != nil {
 		return err
 	}
-	fs, path := s.fs, s.besideState(name)
+	fs := s.fs
+	path := s.besideState(name)
 	f, err := fs.Create(path+".tmp", vfs.WriteCategoryUnspecified)
 	if err != nil {
 		return err

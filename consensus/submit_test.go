@@ -63,7 +63,8 @@ func TestListLimits(t *testing.T) {
 		"count": number(math.MaxUint32), "one piece": append(number(1), number(tx.MaxTransactionBytes+1)...), "a huge piece": append(number(1), number(math.MaxUint32)...),
 	} {
 		tail := &endless{}
-		if _, err := readList(bufio.NewReader(io.MultiReader(bytes.NewReader(head), tail))); !errors.Is(err, errMessageTooLarge) || tail.n > 1<<20 {
+		_, err := readList(bufio.NewReader(io.MultiReader(bytes.NewReader(head), tail)))
+		if !errors.Is(err, errMessageTooLarge) || tail.n > 1<<20 {
 			t.Errorf("%s: %v after %d bytes", name, err, tail.n)
 		}
 	}

@@ -72,7 +72,8 @@ func (sb *submitter) submit(ctx context.Context, raws [][]byte) (_ []Answer, err
 // submitWithRetries repeats submitOnce through changes of leader, until the request has receipts or a final refusal,
 // ctx ends, or the node stops.
 func (sb *submitter) submitWithRetries(ctx context.Context, raws [][]byte) ([]Answer, error) {
-	arrival, unknown := sb.stores.ledger().Head().Height, false
+	arrival := sb.stores.ledger().Head().Height
+	unknown := false
 	var cause unavailable // kept across attempts, because it may itself cause a change of leader
 	for {
 		newLeader := sb.raft.leaderChanges.next()
@@ -223,7 +224,9 @@ func (sb *submitter) submitVerified(ctx context.Context, e *checkedRequest, when
 	}
 	// A transaction that occurs twice in the request is proposed once. itemOf maps its ID to its item, and at maps each
 	// item to its first index in the request.
-	items, itemOf, at := make([]item, 0, len(foreseen)), make(map[tx.ID]int, len(foreseen)), []int(nil)
+	items := make([]item, 0, len(foreseen))
+	itemOf := make(map[tx.ID]int, len(foreseen))
+	var at []int
 	for i, v := range e.verified {
 		if first := foreseen[i].First; first != nil {
 			// A receipt is final, so even that of a duplicate waits until a majority has agreed on its block.
@@ -232,7 +235,8 @@ func (sb *submitter) submitVerified(ctx context.Context, e *checkedRequest, when
 			}
 		} else if _, repeated := itemOf[v.ID()]; !repeated {
 			itemOf[v.ID()] = len(items)
-			items, at = append(items, sb.admission.newItem(v, terms[i], foreseen[i].Refused != nil)), append(at, i)
+			items = append(items, sb.admission.newItem(v, terms[i], foreseen[i].Refused != nil))
+			at = append(at, i)
 		}
 	}
 	fresh, err := sb.propose(ctx, items, when)

@@ -64,17 +64,20 @@ type slowDiskState struct{ since, handedOver time.Time }
 
 const (
 	// A disk is slow if a log write takes longer than slowSync, and more than slowTimes as long as on the median voter.
-	slowSync, slowTimes = 40 * time.Millisecond, 4
+	slowSync  = 40 * time.Millisecond
+	slowTimes = 4
 	// slowPatience is how long a leader's disk must stay slow before it hands over. slowPause is the minimum time
 	// between two such handovers by one node.
-	slowPatience, slowPause = 3 * time.Second, time.Minute
+	slowPatience = 3 * time.Second
+	slowPause    = time.Minute
 )
 
 // slowDisk returns the reason for a handover if this leader's disk has been slow for slowPatience and slowPause has
 // passed, and "" otherwise. Every block waits for the leader's disk, but of the other disks only for the fastest that
 // complete a majority.
 func (sc *succession) slowDisk() string {
-	own, usual := sc.stages.syncs.median(), sc.medianSync(sc.agreement.view())
+	own := sc.stages.syncs.median()
+	usual := sc.medianSync(sc.agreement.view())
 	switch {
 	case !isSlow(own, usual):
 		sc.slow.since = time.Time{}

@@ -161,7 +161,8 @@ type lateBlocks struct {
 // leader, only once such blocks have kept arriving in one term for half a lease.
 func (l *lateBlocks) refusal(term uint64, lease time.Duration, what string) error {
 	if term != l.term || time.Since(l.last) > 2*lease {
-		l.term, l.first = term, time.Now()
+		l.term = term
+		l.first = time.Now()
 	}
 	l.last = time.Now()
 	if l.last.Sub(l.first) < lease/2 {
@@ -197,7 +198,8 @@ func (tk *timekeeper) watchLedgerTime() (leader string, err error) {
 	s := &tk.standstill
 	leader = tk.raft.leader()
 	now, state := tk.clock.read()
-	lag, limit := tk.ledgerLag(now), tk.cfg.Timing.Idle*3/2
+	lag := tk.ledgerLag(now)
+	limit := tk.cfg.Timing.Idle * 3 / 2
 	_, undisputed := tk.agreement.agreedHeight()
 	excused := leader == "" || leader == tk.cfg.Name || !undisputed || !tk.validators.isVoter() ||
 		!tk.agreement.caughtUp() || tk.agreement.checkSites() != nil

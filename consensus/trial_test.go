@@ -18,7 +18,8 @@ func TestTrialBudget(t *testing.T) {
 		var budget trials
 		minute := func(perSecond int, work int64) (tried int) {
 			for range 60 * perSecond {
-				if time.Sleep(time.Second / time.Duration(perSecond)); budget.chargeBudget(block(work, common)) {
+				time.Sleep(time.Second / time.Duration(perSecond))
+				if budget.chargeBudget(block(work, common)) {
 					tried++
 				}
 			}
@@ -30,7 +31,11 @@ func TestTrialBudget(t *testing.T) {
 		if tried := minute(50, blockWork); tried == 0 || tried > 60 {
 			t.Errorf("tried %d of 3000 full blocks, want at most 2%%", tried)
 		}
-		got := []bool{budget.chargeBudget(block(1, common)), budget.chargeBudget(block(blockWork, common, rare)), budget.chargeBudget(&proposal{})}
+		got := []bool{
+			budget.chargeBudget(block(1, common)),
+			budget.chargeBudget(block(blockWork, common, rare)),
+			budget.chargeBudget(&proposal{}),
+		}
 		if !slices.Equal(got, []bool{false, true, true}) {
 			t.Errorf("during a flood, its own kind, another kind and an empty block are tried: %v", got)
 		}

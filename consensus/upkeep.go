@@ -12,7 +12,8 @@ func (n *Node) upkeep(ctx context.Context) {
 	tick := time.NewTicker(n.cfg.Timing.Lease / 2)
 	defer tick.Stop()
 	var leaderSince time.Time
-	saved, accepting := time.Now(), time.Now()
+	saved := time.Now()
+	accepting := time.Now()
 	for {
 		select {
 		case <-ctx.Done():

@@ -84,7 +84,8 @@ func (vs *validatorSet) setListed(all []tx.Validator) {
 	vs.mu.Lock()
 	defer vs.mu.Unlock()
 	if old := vs.listed.Load(); old != nil {
-		vs.former, vs.leaving = unlisted(append(vs.former, *old...), all), unlisted(append(vs.leaving, *old...), all)
+		vs.former = unlisted(append(vs.former, *old...), all)
+		vs.leaving = unlisted(append(vs.leaving, *old...), all)
 		vs.noteDelisted(*old, all)
 	}
 	vs.listed.Store(&all)

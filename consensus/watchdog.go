@@ -40,7 +40,9 @@ func (w *watchdog) run(ctx context.Context) {
 		if w.stall.submitted.Swap(false) && w.raft.leads() { // a request that hangs in admission produces no block
 			w.stages.startProbe(&w.stages.reading)
 		}
-		h, slow, yielded := w.bottleneck(), w.stages.retrySlowStages(), w.stall.yielded.Load()
+		h := w.bottleneck()
+		slow := w.stages.retrySlowStages()
+		yielded := w.stall.yielded.Load()
 		switch {
 		case !slow && !w.agreement.signerDown(), !yielded && h.cause == "":
 			w.stall.set("", false)
@@ -52,7 +54,8 @@ func (w *watchdog) run(ctx context.Context) {
 			}
 		default:
 			if w.tryYield(ctx, h) {
-				step, dispensable = h.step, time.Now()
+				step = h.step
+				dispensable = time.Now()
 			}
 		}
 	}
@@ -71,7 +74,8 @@ func (w *watchdog) tryYield(ctx context.Context, h bottleneck) bool {
 		return false
 	}
 	led := w.raft.leads()
-	if w.stall.set(h.cause, true); led {
+	w.stall.set(h.cause, true)
+	if led {
 		why := fmt.Sprintf("%s has taken %v", h.cause, h.step.Round(time.Millisecond))
 		w.life.run(func(context.Context) { w.handover.urgent(others, why) })
 	}
@@ -101,7 +105,9 @@ func (w *watchdog) bottleneck() bottleneck {
 			h.cause = s.name
 		}
 		if r.Running > s.Slow && r.Streak > 2*w.cfg.stallUnit() {
-			stalled, h.step, h.hangs = true, max(h.step, r.Peak), h.hangs || r.Running > s.hangsAfter
+			stalled = true
+			h.step = max(h.step, r.Peak)
+			h.hangs = h.hangs || r.Running > s.hangsAfter
 		}
 	}
 	if !stalled {

@@ -161,14 +161,16 @@ func (l *watchedLog) deletableUpTo(first, last uint64) uint64 {
 	if needed > last {
 		return last
 	}
-	size, fits := l.cfg.Log.Bytes(), true
+	size := l.cfg.Log.Bytes()
+	fits := true
 	if l.cfg.FreeDisk != nil { // the log grows by SnapshotLogBytes before the next compaction
 		free, err := l.cfg.FreeDisk()
 		fits = err == nil && free >= l.cfg.MinFreeDisk+2*l.cfg.SnapshotLogBytes
 	}
 	// A log that outgrows the snapshot means that the follower receives more slowly than the leader writes.
 	if !fits || size > max(8*l.cfg.SnapshotLogBytes, 2*snapshotBytes) {
-		l.cfg.Logger.Warn("consensus: no room to keep the log for a lagging follower; it will need another snapshot", "entry", needed, "log_bytes", size)
+		l.cfg.Logger.Warn("consensus: no room to keep the log for a lagging follower; it will need another snapshot",
+			"entry", needed, "log_bytes", size)
 		return last
 	}
 	return needed - 1

@@ -33,15 +33,41 @@ type metrics struct {
 
 func newMetrics() *metrics {
 	m := &metrics{
-		registry:           prometheus.NewRegistry(),
-		blocks:             prometheus.NewCounter(prometheus.CounterOpts{Name: "carbonledger_blocks_total", Help: "Blocks executed since the start of this process."}),
-		transactions:       prometheus.NewCounter(prometheus.CounterOpts{Name: "carbonledger_transactions_total", Help: "Transactions executed since the start of this process."}),
-		rejections:         prometheus.NewCounterVec(prometheus.CounterOpts{Name: "carbonledger_rejections_total", Help: "Transactions that the ledger refused, by reason."}, []string{"reason"}),
-		apply:              prometheus.NewHistogram(prometheus.HistogramOpts{Name: "carbonledger_apply_seconds", Help: "Time to execute one batch of blocks.", Buckets: prometheus.ExponentialBuckets(0.0005, 2, 14)}),
-		fsync:              prometheus.NewHistogram(prometheus.HistogramOpts{Name: "carbonledger_log_fsync_seconds", Help: "Time to write and sync the Raft log once.", Buckets: prometheus.ExponentialBuckets(0.0001, 2, 16)}),
-		stalls:             prometheus.NewCounterVec(prometheus.CounterOpts{Name: "carbonledger_stalls_total", Help: "Times that the heartbeat loop stalled for more than half the lease."}, []string{"of"}),
-		breaks:             prometheus.NewGauge(prometheus.GaugeOpts{Name: "carbonledger_conservation_breaks", Help: "Sums that did not balance when every account was last added up, once an hour."}),
-		conservationHeight: prometheus.NewGauge(prometheus.GaugeOpts{Name: "carbonledger_conservation_height", Help: "Height at which every account was last added up; 0 before the first time."}),
+		registry: prometheus.NewRegistry(),
+		blocks: prometheus.NewCounter(prometheus.CounterOpts{
+			Name: "carbonledger_blocks_total",
+			Help: "Blocks executed since the start of this process.",
+		}),
+		transactions: prometheus.NewCounter(prometheus.CounterOpts{
+			Name: "carbonledger_transactions_total",
+			Help: "Transactions executed since the start of this process.",
+		}),
+		rejections: prometheus.NewCounterVec(prometheus.CounterOpts{
+			Name: "carbonledger_rejections_total",
+			Help: "Transactions that the ledger refused, by reason.",
+		}, []string{"reason"}),
+		apply: prometheus.NewHistogram(prometheus.HistogramOpts{
+			Name:    "carbonledger_apply_seconds",
+			Help:    "Time to execute one batch of blocks.",
+			Buckets: prometheus.ExponentialBuckets(0.0005, 2, 14),
+		}),
+		fsync: prometheus.NewHistogram(prometheus.HistogramOpts{
+			Name:    "carbonledger_log_fsync_seconds",
+			Help:    "Time to write and sync the Raft log once.",
+			Buckets: prometheus.ExponentialBuckets(0.0001, 2, 16),
+		}),
+		stalls: prometheus.NewCounterVec(prometheus.CounterOpts{
+			Name: "carbonledger_stalls_total",
+			Help: "Times that the heartbeat loop stalled for more than half the lease.",
+		}, []string{"of"}),
+		breaks: prometheus.NewGauge(prometheus.GaugeOpts{
+			Name: "carbonledger_conservation_breaks",
+			Help: "Sums that did not balance when every account was last added up, once an hour.",
+		}),
+		conservationHeight: prometheus.NewGauge(prometheus.GaugeOpts{
+			Name: "carbonledger_conservation_height",
+			Help: "Height at which every account was last added up; 0 before the first time.",
+		}),
 	}
 	m.work = prometheus.NewHistogram(prometheus.HistogramOpts{
 		Name: "carbonledger_block_work_units", Help: "Units of work of an executed block, including time-driven work.",

@@ -35,7 +35,12 @@ const (
 
 func newStatusLog(log *slog.Logger, now time.Time) *statusLog {
 	// Delay the first "not ready" line by two seconds, because most nodes are ready sooner.
-	return &statusLog{log: log, unreachable: map[string]bool{}, changedAt: map[string]time.Time{}, problemLoggedAt: now.Add(2*time.Second - problemEvery)}
+	return &statusLog{
+		log:             log,
+		unreachable:     map[string]bool{},
+		changedAt:       map[string]time.Time{},
+		problemLoggedAt: now.Add(2*time.Second - problemEvery),
+	}
 }
 
 // update logs how the status s differs from the last logged one.
@@ -43,13 +48,18 @@ func (l *statusLog) update(s *consensus.Status, height uint64, now time.Time) {
 	switch {
 	case s.Serving && !l.serving:
 		l.log.Info("ready", "height", height, "leader", s.Leader)
-		l.serving, l.leader, l.problem = true, s.Leader, ""
+		l.serving = true
+		l.leader = s.Leader
+		l.problem = ""
 	case l.debounce("serving", l.serving && !s.Serving, now):
 		l.log.Warn("no longer ready", "height", height, "because", s.Problem)
-		l.serving, l.problem, l.problemLoggedAt = false, s.Problem, now
+		l.serving = false
+		l.problem = s.Problem
+		l.problemLoggedAt = now
 	case s.Problem != l.problem && s.Serving == l.serving && now.Sub(l.problemLoggedAt) >= problemEvery:
 		l.logProblem(s)
-		l.problem, l.problemLoggedAt = s.Problem, now
+		l.problem = s.Problem
+		l.problemLoggedAt = now
 	}
 	if !l.serving {
 		return

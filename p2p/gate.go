@@ -90,7 +90,10 @@ const (
 func (g *gate) logRefusal(m *member, why error) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if last, now := g.refusals[m.name], time.Now(); last.why != why.Error() && now.Sub(last.loggedAt) >= refusalLogInterval || now.Sub(last.loggedAt) >= refusalRepeatInterval {
+	last := g.refusals[m.name]
+	now := time.Now()
+	elapsed := now.Sub(last.loggedAt)
+	if last.why != why.Error() && elapsed >= refusalLogInterval || elapsed >= refusalRepeatInterval {
 		g.refusals[m.name] = refusal{why.Error(), now}
 		g.log.Warn("peer refuses us", "peer", m.name, "reason", why)
 	}
@@ -307,7 +310,9 @@ func (g *gate) rejectHello(c network.Conn, reason string, theirs hello) {
 	}
 	g.log.Warn("peer refused", "reason", reason, "key", keyText(c.RemotePeer()), "address", c.RemoteMultiaddr(),
 		"genesis", short(theirs.network), "version", theirs.version, "others since the last line", g.unlogged)
-	g.quietUntil, g.unlogged, g.last = now.Add(refusalLogInterval), 0, c.RemotePeer()
+	g.quietUntil = now.Add(refusalLogInterval)
+	g.unlogged = 0
+	g.last = c.RemotePeer()
 }
 
 // keyText returns the public key in a peer ID in the form "ed25519:HEX" of configuration files. For any other kind of

@@ -49,12 +49,14 @@ func (l *Ledger) withLiveState(f func(x *rule.Tx)) (err error) {
 	x := l.precheck.x
 	if x == nil || l.precheck.accounts != now.accounts {
 		x = newTx(now.chain, l.db, now.facts)
-		l.precheck.x, l.precheck.accounts = x, now.accounts
+		l.precheck.x = x
+		l.precheck.accounts = now.accounts
 	}
 	x.Chain, x.Facts, x.Version, x.Height = now.chain, now.facts, now.facts.Version, now.height
 	defer func() {
 		if cause := recover(); cause != nil { // nothing is written here, so the node can go on
-			l.precheck.x, err = nil, fmt.Errorf("state: a pre-check panics at %s: see %s", bug.New(cause).Source, bug.Runbook)
+			l.precheck.x = nil
+			err = fmt.Errorf("state: a pre-check panics at %s: see %s", bug.New(cause).Source, bug.Runbook)
 		}
 	}()
 	defer rule.Recover(&err)

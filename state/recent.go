@@ -32,7 +32,8 @@ func changesOf(all []recordChange, x *rule.Tx, index uint64) []recordChange {
 	for _, u := range x.Undo {
 		if c := u.Cell; !c.Touched && figure.Of(c.Key).Shown() {
 			c.Touched = true
-			cells, all = append(cells, c), append(all, recordChange{index, figure.Change{Key: c.Key, After: c.Value}})
+			cells = append(cells, c)
+			all = append(all, recordChange{index, figure.Change{Key: c.Key, After: c.Value}})
 		}
 	}
 	x.AsBefore(func() {

@@ -117,7 +117,8 @@ func (v *View) Allocation(entity, instrument string) (tx.Allocation, bool, error
 
 // Verifications lists a year's verified emissions by company. entity filters the list unless it is empty.
 func (v *View) Verifications(year tx.Year, entity, after string, limit int) ([]tx.Verification, int, string, error) {
-	return records(v.public(), rule.YearKey(nil, rule.RangeOf[tx.Verification](), year), entity, after, limit, where(entity != "", func(r *tx.Verification) bool { return matchesFilter(entity, r.Entity) }))
+	return records(v.public(), rule.YearKey(nil, rule.RangeOf[tx.Verification](), year), entity, after, limit,
+		where(entity != "", func(r *tx.Verification) bool { return matchesFilter(entity, r.Entity) }))
 }
 
 // Applications lists applications by applicant and number. applicant, beneficiary (the company whose obligation the
@@ -138,7 +139,8 @@ func (v *View) VoluntaryCancellations(after string, limit int) ([]tx.Application
 
 // Cancellations lists cancellations of CCER by number. owner filters the list unless it is empty.
 func (v *View) Cancellations(owner, after string, limit int) ([]tx.Cancellation, int, string, error) {
-	return records(v.public(), []byte{rule.RangeOf[tx.Cancellation]()}, "", after, limit, where(owner != "", func(k *tx.Cancellation) bool { return matchesFilter(owner, k.Owner) }))
+	return records(v.public(), []byte{rule.RangeOf[tx.Cancellation]()}, "", after, limit,
+		where(owner != "", func(k *tx.Cancellation) bool { return matchesFilter(owner, k.Owner) }))
 }
 
 // Reductions lists the batches of CCER.
@@ -164,7 +166,8 @@ func (v *View) ReductionHoldingsAt(height uint64, party, after string, limit int
 // Prepared lists prepared transactions (those stored for further approval) by ID. party and id filter the list unless
 // they are empty.
 func (v *View) Prepared(party, id, after string, limit int) ([]tx.Prepared, int, string, error) {
-	return records(&v.reader, []byte{rule.RangeOf[tx.Prepared]()}, id, after, limit, where(party != "", func(p *tx.Prepared) bool { return matchesFilter(party, p.Party) }))
+	return records(&v.reader, []byte{rule.RangeOf[tx.Prepared]()}, id, after, limit,
+		where(party != "", func(p *tx.Prepared) bool { return matchesFilter(party, p.Party) }))
 }
 
 // Freezes lists freezes by document number. Unless party is empty, it must be the holder or the court. Lifted freezes

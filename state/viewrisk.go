@@ -237,7 +237,8 @@ func eachMember[Key any](x *rule.Tx, group string, records iter.Seq2[Key, []byte
 	return func(yield func(rule.Account, tx.GroupMembership) bool) {
 		for _, value := range records {
 			var m tx.GroupMembership
-			if rule.Decode(value, &m); m.Group == "" || !matchesFilter(group, m.Group) {
+			rule.Decode(value, &m)
+			if m.Group == "" || !matchesFilter(group, m.Group) {
 				continue
 			}
 			if a, ok := x.Account(m.Party); ok && !a.Closed && !yield(a, m) {

@@ -98,7 +98,9 @@ func (v *Verifier) checkCallers(callers []*caller) {
 	}
 	for _, c := range callers {
 		n := len(c.claims)
-		c.valid, c.done, valid = valid[:n:n], true, valid[n:]
+		c.valid = valid[:n:n]
+		c.done = true
+		valid = valid[n:]
 	}
 }
 

@@ -90,7 +90,8 @@ func (r *Receipt) wellFormed() bool {
 			return false
 		}
 	}
-	return len(r.Id) == len(ID{}) && len(r.FirstId) == 0 && len(r.Subject) <= MaxSubjectBytes && shows(r.Subject) && validText(r.Party) && ValidReference(r.Reference)
+	return len(r.Id) == len(ID{}) && len(r.FirstId) == 0 && len(r.Subject) <= MaxSubjectBytes &&
+		shows(r.Subject) && validText(r.Party) && ValidReference(r.Reference)
 }
 
 // Equal reports whether the argument is a Receipt or *Receipt with the same outcome as r. It ignores Work, Stored and

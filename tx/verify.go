@@ -99,7 +99,12 @@ type Verifier struct {
 
 // NewVerifier makes a verifier of the chain with this genesis hash.
 func NewVerifier(d Domain) *Verifier {
-	return &Verifier{domain: d, seed: maphash.MakeSeed(), young: map[uint64]Verified{}, batcher: batcher{large: make(chan struct{}, runtime.GOMAXPROCS(0))}}
+	return &Verifier{
+		domain:  d,
+		seed:    maphash.MakeSeed(),
+		young:   map[uint64]Verified{},
+		batcher: batcher{large: make(chan struct{}, runtime.GOMAXPROCS(0))},
+	}
 }
 
 // Domain returns the genesis hash of the network whose signatures v accepts.

@@ -96,7 +96,8 @@ func (s *Store) describe(id string) (*manifest, error) {
 // index are taken from the ID instead.
 func (s *Store) readLabel(id string) (raft.SnapshotMeta, error) {
 	var stored raft.SnapshotMeta
-	label, path := labelFromID(id), s.fs.PathJoin(s.dir, id, labelFile)
+	label := labelFromID(id)
+	path := s.fs.PathJoin(s.dir, id, labelFile)
 	b, err := readFile(s.fs, path)
 	if err == nil {
 		err = json.Unmarshal(b, &stored)

@@ -139,7 +139,9 @@ type RefoundedError struct {
 
 // Error says what to do.
 func (e *RefoundedError) Error() string {
-	return fmt.Sprintf("the network has had forced recovery %d since this client's last request: receipts above height %d are void: send those transactions again, and replace any file given as --refounding", e.Number, e.Kept)
+	return fmt.Sprintf("the network has had forced recovery %d since this client's last request: "+
+		"receipts above height %d are void: send those transactions again, "+
+		"and replace any file given as --refounding", e.Number, e.Kept)
 }
 
 // ErrForked reports that two of a client's nodes follow different refoundings with the same number.

@@ -127,8 +127,9 @@ func TestChangedLinesShow(t *testing.T) {
 			return s[:len(s)-len(rest)] + b
 		}, []string{"2026-12-16, line 2 does not follow"}},
 		"the end of a day": {first, func(s string) string { return s[:strings.LastIndex(strings.TrimSpace(s), "\n")+1] }, []string{"2026-12-17, line 1 does not follow"}},
-		"garbage":          {second, func(s string) string { return strings.Replace(s, "{", "(", 1) }, []string{"2026-12-17, line 1 is not a valid line", "2026-12-17, line 2 does not follow"}},
-		"a day gone":       {second, nil, []string{"2026-12-18, line 1 does not follow"}},
+		"garbage": {second, func(s string) string { return strings.Replace(s, "{", "(", 1) },
+			[]string{"2026-12-17, line 1 is not a valid line", "2026-12-17, line 2 does not follow"}},
+		"a day gone": {second, nil, []string{"2026-12-18, line 1 does not follow"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			dir, at := t.TempDir(), noon(20261216)

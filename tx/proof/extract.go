@@ -85,7 +85,8 @@ func (p *Policy) OpenExtract(record []byte) (*tx.Extract, []string, error) {
 // extractSigners verifies that enough of the policy's validators signed an extract, and returns their cosigner names.
 // Its error text has no subject, so that the caller can put the extract's name in front.
 func (p *Policy) extractSigners(signed *tx.SignedExtract) (signers []string, err error) {
-	present, validators := map[string]bool{}, map[string][]string{} // witness name → signed; validator → witness names
+	present := map[string]bool{}        // witness name → signed
+	validators := map[string][]string{} // validator → witness names
 	count := 0
 	for name, v := range p.witnesses {
 		validator, ours := strings.CutPrefix(v.Name(), p.Origin()+"/")
@@ -101,11 +102,13 @@ func (p *Policy) extractSigners(signed *tx.SignedExtract) (signers []string, err
 		}
 	}
 	for _, s := range signed.Signatures {
-		names, verified := validators[s.Validator], false
+		names := validators[s.Validator]
+		verified := false
 		for _, name := range names {
 			key := p.witnessKeys[name]
 			if !present[name] && len(key) == ed25519.PublicKeySize && ed25519.Verify([]byte(key), message, s.Signature) {
-				present[name], verified = true, true
+				present[name] = true
+				verified = true
 				signers = append(signers, CosignerName(p.Origin(), s.Validator))
 			}
 		}

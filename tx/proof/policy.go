@@ -243,7 +243,8 @@ func (p *Policy) verifySignatures(checkpoint []byte) (c Checkpoint, all []Cosign
 	own := false
 	for _, s := range n.Sigs {
 		if s.Name == p.log.Name() && s.Hash == p.log.KeyHash() {
-			if own, err = true, checkStrictBase64(s); err != nil {
+			own = true
+			if err = checkStrictBase64(s); err != nil {
 				return c, nil, err
 			}
 			continue

@@ -155,7 +155,8 @@ func (p *Policy) withChain(text string) (updated *Policy, hint string, err error
 // the checkpoint.
 func (p *Policy) resolve(checkpoint []byte) (signers *Policy, c Checkpoint, all []Cosignature, err error) {
 	_, chain := voterchain.Cut(checkpoint)
-	bare, claimed := voterchain.Bare(checkpoint), parseUnverified(checkpoint)
+	bare := voterchain.Bare(checkpoint)
+	claimed := parseUnverified(checkpoint)
 	if p, err = p.forOrigin(claimed.Origin, checkpoint); err != nil {
 		return nil, c, nil, err
 	}

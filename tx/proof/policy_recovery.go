@@ -204,7 +204,8 @@ func (p *Policy) Earlier(origin string) (policy *Policy, kept uint64) {
 // forEvidence returns the policy with which to verify a stored checkpoint, which may predate forced recoveries, and how
 // many entries of its log were kept. For the current log, all entries count as kept.
 func (p *Policy) forEvidence(checkpoint []byte) endedLog {
-	origin, found := parseUnverified(checkpoint).Origin, endedLog{policy: p, kept: math.MaxUint64}
+	origin := parseUnverified(checkpoint).Origin
+	found := endedLog{policy: p, kept: math.MaxUint64}
 	for _, e := range p.lineage.ended {
 		if e.policy.Origin() == origin {
 			return e

@@ -126,11 +126,12 @@ func TestReceiptsThatProveNothing(t *testing.T) {
 		change func(r *Receipt)
 		want   string
 	}{
-		"the index of another":                {func(r *Receipt) { r.Index = 2 }, "is not in the log"},
-		"an index beyond the log":             {func(r *Receipt) { r.Index = 11 }, "beyond size"},
-		"another's record":                    {func(r *Receipt) { r.Record = l.entries[2] }, "is not in the log"},
-		"another's path":                      {func(r *Receipt) { r.Path = l.receipt(2).Path }, "is not in the log"},
-		"another's record, path and index":    {func(r *Receipt) { *r = *faulty.receipt(11, "a", "b") }, "says that it is number 3, it is the log's number 11"},
+		"the index of another":    {func(r *Receipt) { r.Index = 2 }, "is not in the log"},
+		"an index beyond the log": {func(r *Receipt) { r.Index = 11 }, "beyond size"},
+		"another's record":        {func(r *Receipt) { r.Record = l.entries[2] }, "is not in the log"},
+		"another's path":          {func(r *Receipt) { r.Path = l.receipt(2).Path }, "is not in the log"},
+		"another's record, path and index": {func(r *Receipt) { *r = *faulty.receipt(11, "a", "b") },
+			"says that it is number 3, it is the log's number 11"},
 		"an entry that is no record":          {func(r *Receipt) { *r = *faulty.receipt(12, "a", "b") }, "no outcome record"},
 		"no path":                             {func(r *Receipt) { r.Path = nil }, "wrong proof size"},
 		"a path too long":                     {func(r *Receipt) { r.Path = append(r.Path, Hash{}) }, "wrong proof size"},

@@ -168,7 +168,8 @@ func DecodeHolding(key, value []byte) (h tx.Holding, err error) {
 	if !ok || len(value)%8 != 0 || len(value) < 8*8 && len(value) != 0 {
 		return h, fmt.Errorf("proof: the record is not a valid holding")
 	}
-	if h.Party, h.Instrument = party, instrument; len(value) == 0 { // a removed record, as after AbandonOpening
+	h.Party, h.Instrument = party, instrument
+	if len(value) == 0 { // a removed record, as after AbandonOpening
 		return h, nil
 	}
 	for i, into := range []*tx.Tonnes{&h.RegistryAvailable, &h.TradingAvailable, &h.Locked, &h.Pending, &h.Pledged, &h.Frozen} {

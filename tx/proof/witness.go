@@ -33,7 +33,8 @@ func ParseWitnesses(s string) (all []Witness, need int, err error) {
 			return nil, 0, fmt.Errorf("proof: the key of the witness %s: %w", w.Name, err)
 		}
 		if !webAddress(w.URL) {
-			return nil, 0, fmt.Errorf("proof: the address %q of the witness %s is not a valid http or https URL such as https://witness.example:8443/log", w.URL, w.Name)
+			return nil, 0, fmt.Errorf("proof: the address %q of the witness %s is not a valid http or https URL "+
+				"such as https://witness.example:8443/log", w.URL, w.Name)
 		}
 		for _, other := range all {
 			if other.Name == w.Name {

@@ -97,7 +97,8 @@ func (n *Notifier) record(id raft.ServerID, to raft.ServerAddress, r *raft.Appen
 		f = &follower{id: id, header: r.RPCHeader, term: r.Term}
 		n.followers[to] = f
 	}
-	f.sent, f.sentCommit = max(f.sent, last), max(f.sentCommit, min(r.LeaderCommitIndex, last))
+	f.sent = max(f.sent, last)
+	f.sentCommit = max(f.sentCommit, min(r.LeaderCommitIndex, last))
 	f.sentCommand = max(f.sentCommand, lastCommand(r))
 	return f
 }
