@@ -20,7 +20,7 @@ func (unlistable) List(context.Context, string, bool) ([]store.Object, error) {
 	return nil, errors.New("the second page is missing")
 }
 
-// serverOn has no validator.
+// serverOn has no validator and no schedule, so the test decides when the stores are probed and swept.
 func serverOn(t *testing.T, stores ...store.Backend) *Server {
 	s, err := New(t.Context(), Config{
 		Data:   t.TempDir(),
@@ -32,6 +32,11 @@ func serverOn(t *testing.T, stores ...store.Backend) *Server {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = s.Close() })
+	s.stop()
+	s.background.Wait()
+	// A probe outlives its caller, and the next caller shares its result. Wait for one that may still be running.
+	s.stores.Probe(t.Context(), false)
+	s.background.Go(func() { s.follower.Run(t.Context()) }) // a sweep waits for the follower
 	return s
 }
 
