@@ -1,5 +1,5 @@
-// Package digest computes SHA-256 for the ledger's engine. It hashes short messages eight at a time where the processor
-// has vector instructions (ADR 092), and counts what it hashes, so that a test can pin the cost of an operation.
+// Package digest computes SHA-256 for the ledger's engine. It hashes short messages in batches where the processor
+// has SHA extensions (ADR 092), and counts what it hashes, so that a test can pin the cost of an operation.
 package digest
 
 import (
@@ -7,6 +7,7 @@ import (
 	"crypto/sha256"
 	"encoding/binary"
 	"hash"
+	"sync"
 	"sync/atomic"
 )
 
@@ -58,12 +59,35 @@ type kernel func(sums *[lanes][Size]byte, start *[Size]byte, messages *[lanes]la
 var initial = [Size]byte([]byte("\x6a\x09\xe6\x67\xbb\x67\xae\x85\x3c\x6e\xf3\x72\xa5\x4f\xf5\x3a" +
 	"\x51\x0e\x52\x7f\x9b\x05\x68\x8c\x1f\x83\xd9\xab\x5b\xe0\xcd\x19"))
 
+// trusted returns the kernel to use, or nil for the standard library.
+var trusted = sync.OnceValue(func() kernel { return checked(available()) })
+
+// checked returns k if it agrees with crypto/sha256 in every lane, on messages of one block and of two, and nil
+// otherwise. Validators that share a faulty kernel would agree with each other on wrong state roots.
+func checked(k kernel) kernel {
+	b := Batch{kernel: k, start: initial}
+	message := func(m []byte, i int) []byte {
+		for j := range 7*i + 1 { // up to 50 bytes in the first eight lanes, and from 57 in the next
+			m = append(m, byte(i+31*j))
+		}
+		return m
+	}
+	var sums [maxBlocks * lanes][Size]byte
+	b.Each(sums[:], message)
+	for i, sum := range sums {
+		if sum != sha256.Sum256(message(nil, i)) {
+			return nil
+		}
+	}
+	return k
+}
+
 // A Message appends the i-th message of a batch to b.
 type Message func(b []byte, i int) []byte
 
 // Batch hashes many short messages. It is not safe for concurrent use.
 type Batch struct {
-	kernel   kernel // nil without vector instructions
+	kernel   kernel // nil for the standard library
 	prefix   []byte
 	start    [Size]byte // the state after the prefix
 	messages [lanes]lane
@@ -71,7 +95,7 @@ type Batch struct {
 }
 
 // NewBatch returns a Batch for plain SHA-256.
-func NewBatch() *Batch { return &Batch{kernel: fastest, start: initial} }
+func NewBatch() *Batch { return &Batch{kernel: trusted(), start: initial} }
 
 // Each sets every sums[i] to the hash of message i. A message may be made from sums[j] for any j from i on.
 func (b *Batch) Each(sums [][Size]byte, message Message) {
@@ -127,7 +151,7 @@ type MAC struct {
 
 // NewMAC returns a MAC with the given key.
 func NewMAC(key [Size]byte) MAC {
-	if fastest == nil {
+	if trusted() == nil {
 		return MAC{plain: hmac.New(sha256.New, key[:])}
 	}
 	return MAC{inner: keyed(key, 0x36), outer: keyed(key, 0x5c)}

@@ -3,24 +3,57 @@ package digest
 import (
 	"crypto/hmac"
 	"crypto/sha256"
+	"encoding/binary"
 	"math/rand/v2"
 	"testing"
 )
 
-// kernels are those that this processor runs.
-var kernels = map[string]kernel{"standard library": nil}
+const standardLibrary = "standard library"
 
-func use(t testing.TB, k kernel) {
-	usual := fastest
-	fastest = k
-	t.Cleanup(func() { fastest = usual })
+var kernels = map[string]kernel{standardLibrary: nil, "SHA extensions": available()}
+
+// use selects a kernel for a test, or skips the test if this processor cannot run it.
+func use(t testing.TB, name string) {
+	if kernels[name] == nil && name != standardLibrary {
+		t.Skip("this processor cannot run the kernel, or GODEBUG disables it")
+	}
+	usual := trusted
+	trusted = func() kernel { return kernels[name] }
+	t.Cleanup(func() { trusted = usual })
+}
+
+// portable computes what a kernel must, from the initial state, by reading the length in each lane's padding.
+func portable(sums *[lanes][Size]byte, _ *[Size]byte, messages *[lanes]lane, blocks int) {
+	for i := range messages {
+		bits := binary.BigEndian.Uint64(messages[i][blocks*sha256.BlockSize-8:])
+		sums[i] = sha256.Sum256(messages[i][:bits/8])
+	}
+}
+
+func TestOnlyACorrectKernelIsUsed(t *testing.T) {
+	if checked(portable) == nil || available() != nil && trusted() == nil {
+		t.Error("a correct kernel is not used")
+	}
+	for faultyLane := range lanes {
+		for faultyBlocks := 1; faultyBlocks <= maxBlocks; faultyBlocks++ {
+			faulty := func(sums *[lanes][Size]byte, start *[Size]byte, messages *[lanes]lane, blocks int) {
+				portable(sums, start, messages, blocks)
+				if blocks == faultyBlocks {
+					sums[faultyLane][Size-1] ^= 1
+				}
+			}
+			if checked(faulty) != nil {
+				t.Errorf("a kernel is used that fails on %d blocks in lane %d", faultyBlocks, faultyLane)
+			}
+		}
+	}
 }
 
 // Every length up to three blocks is hashed in every lane, beside other lengths, and in batches of any size.
 func TestAgainstStandardLibrary(t *testing.T) {
-	for name, k := range kernels {
+	for name := range kernels {
 		t.Run(name, func(t *testing.T) {
-			use(t, k)
+			use(t, name)
 			random := rand.NewChaCha8([32]byte{})
 			var key [Size]byte
 			_, _ = random.Read(key[:])
@@ -50,20 +83,22 @@ func TestAgainstStandardLibrary(t *testing.T) {
 }
 
 func TestEveryKernelCountsTheSameBytes(t *testing.T) {
-	for name, k := range kernels {
-		use(t, k)
-		before := Hashed()
-		NewMAC([Size]byte{}).Each(make([][Size]byte, 3), func(_ []byte, i int) []byte { return make([]byte, 100*i) })
-		if got, want := Hashed()-before, uint64(300+3*(2*sha256.BlockSize+Size)); got != want {
-			t.Errorf("%s counts %d bytes, want %d", name, got, want)
-		}
+	for name := range kernels {
+		t.Run(name, func(t *testing.T) {
+			use(t, name)
+			before := Hashed()
+			NewMAC([Size]byte{}).Each(make([][Size]byte, 3), func(_ []byte, i int) []byte { return make([]byte, 100*i) })
+			if got, want := Hashed()-before, uint64(300+3*(2*sha256.BlockSize+Size)); got != want {
+				t.Errorf("counts %d bytes, want %d", got, want)
+			}
+		})
 	}
 }
 
 func BenchmarkNodes(b *testing.B) {
-	for name, k := range kernels {
+	for name := range kernels {
 		b.Run(name, func(b *testing.B) {
-			use(b, k)
+			use(b, name)
 			batch, sums, node := NewBatch(), make([][Size]byte, 1000), make([]byte, 1+2*Size)
 			for b.Loop() {
 				batch.Each(sums, func(b []byte, _ int) []byte { return append(b, node...) })

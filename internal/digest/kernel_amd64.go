@@ -7,24 +7,13 @@ import (
 	"golang.org/x/sys/cpu"
 )
 
-// fastest is the kernel for this processor. GODEBUG=cpu.avx2=off selects none.
-var fastest = func() kernel {
-	switch {
-	case !cpu.X86.HasAVX2:
-		return nil
-	case cpu.X86.HasAVX512F && cpu.X86.HasAVX512VL:
-		return sumAVX512
-	case cpuid.CPU.Has(cpuid.SHA):
+// available returns the kernel if this processor can run it. GODEBUG=cpu.avx2=off disables it.
+func available() kernel {
+	if cpu.X86.HasAVX2 && cpuid.CPU.Has(cpuid.SHA) {
 		return sumSHA
 	}
-	return sumAVX2
-}()
-
-//go:noescape
-func sumAVX2(sums *[lanes][Size]byte, start *[Size]byte, messages *[lanes]lane, blocks int)
-
-//go:noescape
-func sumAVX512(sums *[lanes][Size]byte, start *[Size]byte, messages *[lanes]lane, blocks int)
+	return nil
+}
 
 //go:noescape
 func sumSHA(sums *[lanes][Size]byte, start *[Size]byte, messages *[lanes]lane, blocks int)

@@ -2,5 +2,5 @@
 
 package digest
 
-// fastest is nil here: the standard library hashes one message after another.
-var fastest kernel
+// available returns nil here: the standard library hashes one message after another.
+func available() kernel { return nil }
