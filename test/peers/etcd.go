@@ -20,9 +20,9 @@ const etcdServer = "go.etcd.io/etcd/server/v3"
 // valueSize is about the size of a signed transfer.
 const valueSize = 200
 
-// etcd measures single puts by so many callers to the leader of three members.
-func etcd(ctx context.Context, dir string, length time.Duration, callers int) (f figures, err error) {
-	c := cluster{dir: dir}
+// etcd measures single puts to the leader of three members.
+func (l load) etcd(ctx context.Context, s settings) (f figures, err error) {
+	c := cluster{dir: s.dir}
 	defer c.stop(&err)
 	members, err := startEtcd(ctx, &c, 3, false)
 	if err != nil {
@@ -32,7 +32,7 @@ func etcd(ctx context.Context, dir string, length time.Duration, callers int) (f
 	if err != nil {
 		return nil, err
 	}
-	return puts(ctx, members[leader].client, length, callers)
+	return l.puts(ctx, members[leader].client, s.length)
 }
 
 // etcdMember is a running member. It listens at client and peer, and the other members dial advertised.
@@ -99,9 +99,8 @@ func leaderOf(ctx context.Context, members []etcdMember) (leader int, err error)
 	return leader, err
 }
 
-// puts spreads the callers over at most 16 connections.
-func puts(ctx context.Context, leader string, length time.Duration, callers int) (figures, error) {
-	clients := make([]*clientv3.Client, min(max(1, callers/16), 16))
+func (l load) puts(ctx context.Context, leader string, length time.Duration) (figures, error) {
+	clients := make([]*clientv3.Client, l.connections)
 	for i := range clients {
 		var err error
 		if clients[i], err = etcdClient(leader); err != nil {
@@ -113,9 +112,9 @@ func puts(ctx context.Context, leader string, length time.Duration, callers int)
 	var done atomic.Int64
 	var counting atomic.Bool
 	var all sync.WaitGroup
-	failed, latencies := make(chan error, callers), make([][]float64, callers)
+	failed, latencies := make(chan error, l.callers), make([][]float64, l.callers)
 	value := strings.Repeat("v", valueSize)
-	for i := range callers {
+	for i := range l.callers {
 		all.Go(func() {
 			for ctx.Err() == nil {
 				began := time.Now()

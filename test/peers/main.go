@@ -52,10 +52,10 @@ const warmUp = 2 * time.Second
 // root is the directory of the main module.
 const root = "../.."
 
-const usage = `Measure carbonledger on this machine, in turn with etcd, CometBFT and PostgreSQL.
+const usage = `Measure carbonledger on this machine, in turn with etcd and PostgreSQL.
 
 All sync to the disk that holds TMPDIR. Each validator verifies every transaction's signature; the other
-systems get unsigned ones. PostgreSQL must be installed; the others are built here.
+systems get unsigned ones, over as many connections. PostgreSQL must be installed; etcd is built here.
 Relative paths start in test/peers.
 
   go run -C test/peers . --quick

@@ -29,29 +29,16 @@ BEGIN
 END $$;
 `
 
-const load = `
+const loadScript = `
 \set a random(1, %[1]d)
 \set b random(1, %[1]d)
 SELECT transfer(:a, :b, 1);
 `
 
-// maxConnections bounds the server's processes, as a connection pool would. Beyond it, each connection pipelines transactions.
-const maxConnections = 256
-
-// loadScript is the pgbench script that keeps so many transactions in flight on one connection.
-func loadScript(depth int) string {
-	one := fmt.Sprintf(load, accounts)
-	if depth == 1 {
-		return one
-	}
-	return "\\startpipeline\n" + strings.Repeat("BEGIN;"+one+"COMMIT;\n", depth) + "\\endpipeline\n"
-}
-
-// postgreSQL measures so many function calls in flight, each of which a standby has on its disk too.
-func postgreSQL(ctx context.Context, dir string, length time.Duration, inFlight int) (f figures, err error) {
-	clients := min(inFlight, maxConnections)
-	depth := inFlight / clients
-	p, err := findPostgres(dir)
+// postgreSQL measures function calls, each of which a standby has on its disk too. Every caller has a connection.
+func (l load) postgreSQL(ctx context.Context, s settings) (f figures, err error) {
+	clients := l.connections
+	p, err := findPostgres(s.dir)
 	if err != nil {
 		return nil, err
 	}
@@ -59,7 +46,7 @@ func postgreSQL(ctx context.Context, dir string, length time.Duration, inFlight 
 	if err != nil {
 		return nil, err
 	}
-	c := cluster{dir: dir, stopSignal: syscall.SIGQUIT}
+	c := cluster{dir: s.dir, stopSignal: syscall.SIGQUIT}
 	defer c.stop(&err)
 	at := []string{"-h", "127.0.0.1", "-U", "postgres", "-p", strconv.Itoa(ports[0])}
 	serve := func(data string, port int, settings ...string) error {
@@ -103,17 +90,17 @@ func postgreSQL(ctx context.Context, dir string, length time.Duration, inFlight 
 		return nil, err
 	}
 	script := filepath.Join(p.data, "load.sql")
-	if err := os.WriteFile(script, []byte(loadScript(depth)), 0o644); err != nil {
+	if err := os.WriteFile(script, fmt.Appendf(nil, loadScript, accounts), 0o644); err != nil {
 		return nil, err
 	}
 	// pgbench counts connecting as part of its time, and each new server process is slow at first.
 	before := max(int(warmUp.Seconds()), 1+clients/64)
 	if _, err := p.run(ctx, "pgbench", append(slices.Clone(at), "-n", "-M", "prepared", "-c", strconv.Itoa(clients), "-j", strconv.Itoa(min(2, clients)),
-		"-T", strconv.Itoa(before+int(length.Seconds())), "-f", script, "--log", "postgres")...); err != nil {
+		"-T", strconv.Itoa(before+int(s.length.Seconds())), "-f", script, "--log", "postgres")...); err != nil {
 		return nil, err
 	}
-	latencies, err := p.lastLatencies(length)
-	return figures{speed: float64(len(latencies)*depth) / length.Seconds(), p99: percentile99(latencies)}, err
+	latencies, err := p.lastLatencies(s.length)
+	return figures{speed: float64(len(latencies)) / s.length.Seconds(), p99: percentile99(latencies)}, err
 }
 
 // lastLatencies reads from the logs of pgbench how many milliseconds each script took that ended in the last part of the run.

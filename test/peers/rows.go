@@ -1,7 +1,6 @@
 package main
 
 import (
-	"context"
 	"fmt"
 	"regexp"
 	"slices"
@@ -31,10 +30,6 @@ type workload struct {
 
 var workloads = func() map[string]workload {
 	all := map[string]workload{
-		"cometbft": {peer: true, measure: func(ctx context.Context, s settings) (figures, error) {
-			perSecond, err := cometBFT(ctx, s.dir, s.length)
-			return figures{speed: perSecond}, err
-		}},
 		"etcd, three sites": {peer: true, measure: withDelay(etcdAtSites)},
 
 		"carbonledger, three sites": {measure: withDelay(receipts)},
@@ -49,8 +44,6 @@ var workloads = func() map[string]workload {
 		"requests, audited":         {measure: bench("--audit")},
 		"requests, 37,000 accounts": {measure: bench("--accounts=37000")},
 		"requests, 10⁵ accounts":    {measure: bench("--accounts=100000")},
-		"raw calls":                 {measure: bench("--in-flight=256", "--per-request=1")},
-		"streams":                   {measure: bench("--streams=64", "--in-flight=256", "--per-request=1")},
 		"7,300 a second":            {measure: bench("--rate=7300", "--per-request=1", "--in-flight=2048", "--clients=1")},
 		"execution, 10³":            {measure: bench("--execution", "--accounts=1000")},
 		"execution, 10⁵":            {measure: bench("--execution", "--accounts=100000")},
@@ -58,27 +51,44 @@ var workloads = func() map[string]workload {
 		"trades":                    {measure: bench("--trades=100")},
 		"a new network":             {measure: bench()},
 	}
-	for _, n := range []int{1, 64, 256, 2048} {
-		all[at("carbonledger", n)] = workload{measure: bench("--clients=1", fmt.Sprint("--in-flight=", n), "--per-request=1")}
-		all[at("etcd", n)] = workload{peer: true, measure: func(ctx context.Context, s settings) (figures, error) {
-			return etcd(ctx, s.dir, s.length, n)
-		}}
-		all[at("PostgreSQL", n)] = workload{peer: true, measure: func(ctx context.Context, s settings) (figures, error) {
-			return postgreSQL(ctx, s.dir, s.length, n)
-		}}
+	for _, l := range []load{oneCaller, sharedClient(64), sharedClient(256), sharedClient(2048), separatePrograms} {
+		all[l.on("carbonledger")] = workload{measure: bench(l.flags()...)}
+		all[l.on("etcd")] = workload{peer: true, measure: l.etcd}
+		if l.connections == l.callers { // a connection to PostgreSQL executes one transaction at a time
+			all[l.on("PostgreSQL")] = workload{peer: true, measure: l.postgreSQL}
+		}
 	}
 	return all
 }()
 
-// at names a system under so many callers. Each caller has one transaction in flight.
-func at(system string, callers int) string { return fmt.Sprintf("%s, %d in flight", system, callers) }
+// load is what every system in a comparison gets: callers with one transaction in flight each, spread over connections.
+type load struct {
+	name                 string
+	callers, connections int
+}
+
+var (
+	oneCaller        = load{name: "one caller", callers: 1, connections: 1}
+	separatePrograms = load{name: "256 separate programs", callers: 256, connections: 256}
+)
+
+func sharedClient(callers int) load {
+	return load{name: fmt.Sprint(callers, " callers of one client"), callers: callers, connections: 1}
+}
+
+// on names the workload of a system under this load.
+func (l load) on(system string) string { return system + ", " + l.name }
+
+// flags are those of "carbonledger bench" for this load.
+func (l load) flags() []string {
+	return []string{fmt.Sprint("--in-flight=", l.callers), fmt.Sprint("--clients=", l.connections), "--per-request=1"}
+}
 
 // row is a figure of a workload, divided by the same figure of the workload named by, if any.
 type row struct{ name, work, figure, by string }
 
 // comparisonRows are what --quick measures beside a baseline.
-var comparisonRows = slices.Concat(callerRows(1, "carbonledger", "etcd"), siteRows("carbonledger"), siteRows("etcd"), []row{
-	{name: "one caller ÷ etcd", work: at("carbonledger", 1), figure: speed, by: at("etcd", 1)},
+var comparisonRows = slices.Concat(oneCaller.rows(), sharedClient(256).rows(), separatePrograms.rows(), []row{
 	{name: "large requests, per second", work: "requests", figure: speed},
 	{name: "signature limit, per second", work: "requests", figure: "verify_limit_per_s"},
 	{name: "large requests ÷ limit", work: "requests", figure: "ratio"},
@@ -94,22 +104,12 @@ var comparisonRows = slices.Concat(callerRows(1, "carbonledger", "etcd"), siteRo
 	{name: "market: whole settlement, s", work: "market", figure: "settlement_s"},
 	{name: "market: audit of the day, s", work: "market", figure: "audit_s"},
 	{name: "market: memory of a node, MB", work: "market", figure: memory},
-	{name: "raw gRPC calls, 256 in flight, per second", work: "raw calls", figure: speed},
-	{name: "raw gRPC calls, 256 in flight, p99 in ms", work: "raw calls", figure: p99},
-	{name: "raw gRPC calls ÷ etcd, 256 in flight", work: "raw calls", figure: speed, by: at("etcd", 256)},
-}, callerRows(256, "etcd"))
+}, siteRows("carbonledger"), siteRows("etcd"))
 
 // mainRows are what --quick measures otherwise. Workloads run in the order of their rows, so compared ones are adjacent.
 var mainRows = slices.Concat(
-	callerRows(1, "PostgreSQL"),
-	comparisonRows,
-	callerRows(256, "carbonledger", "PostgreSQL"),
-	callerRows(64, "etcd", "carbonledger", "PostgreSQL"),
-	callerRows(2048, "etcd", "carbonledger", "PostgreSQL"),
-	[]row{
-		{name: "Go client ÷ etcd, 256 in flight", work: at("carbonledger", 256), figure: speed, by: at("etcd", 256)},
-		{name: "Go client ÷ PostgreSQL, 64 in flight", work: at("carbonledger", 64), figure: speed, by: at("PostgreSQL", 64)},
-	},
+	comparisonRows, sharedClient(64).rows(), sharedClient(2048).rows(),
+	speedRows(oneCaller.on("PostgreSQL")), speedRows(separatePrograms.on("PostgreSQL")),
 )
 
 var rows = slices.Concat(mainRows, []row{
@@ -122,12 +122,10 @@ var rows = slices.Concat(mainRows, []row{
 	{name: "waiting: the same with an export, s", work: "emission export", figure: seconds},
 	{name: "waiting: the same with an export, MB", work: "emission export", figure: memory},
 	{name: "waiting: longest block of a close with 37,000 accounts, ms", work: "large close", figure: "longest_block_ms"},
-	{name: "64 streams ÷ etcd, 256 in flight", work: "streams", figure: speed, by: at("etcd", 256)},
 	{name: "p99 at 7,300 a second, ms", work: "7,300 a second", figure: p99},
 	{name: "audit from a copy ÷ limit", work: "requests, audited", figure: "audit_ratio"},
 	{name: "37,000 accounts ÷ 3,700", work: "requests, 37,000 accounts", figure: speed, by: "requests, audited"},
 	{name: "trades with both orders ÷ transfers", work: "trades", figure: speed, by: "requests, audited"},
-	{name: "large requests ÷ CometBFT, both saturated", work: "requests, audited", figure: speed, by: "cometbft"},
 	{name: "memory of a node, 10⁵ accounts, MB", work: "requests, 10⁵ accounts", figure: memory},
 	{name: "execution, 10⁵ accounts ÷ 10³", work: "execution, 10⁵", figure: "executed_tx_per_s", by: "execution, 10³"},
 	{name: "after 4 million transactions ÷ at the start", work: longHistory, figure: "history_ratio"},
@@ -136,13 +134,19 @@ var rows = slices.Concat(mainRows, []row{
 	{name: "bytes written for a transaction, 4 million", work: longHistory, figure: "written_bytes_per_tx"},
 })
 
-// callerRows has the throughput and p99 of systems under so many callers.
-func callerRows(callers int, systems ...string) (all []row) {
-	for _, system := range systems {
-		work := at(system, callers)
-		all = append(all, row{name: work + ", per second", work: work, figure: speed}, row{name: work + ", p99 in ms", work: work, figure: p99})
+// rows compares carbonledger with etcd under this load.
+func (l load) rows() []row {
+	ours, peer := l.on("carbonledger"), l.on("etcd")
+	ratio := row{name: ours + " ÷ etcd", work: ours, figure: speed, by: peer}
+	return slices.Concat(speedRows(ours), speedRows(peer), []row{ratio})
+}
+
+// speedRows has the throughput and p99 of a workload.
+func speedRows(work string) []row {
+	return []row{
+		{name: work + ", per second", work: work, figure: speed},
+		{name: work + ", p99 in ms", work: work, figure: p99},
 	}
-	return all
 }
 
 // siteRows has the latency of a system's writes with 30 ms between three sites.

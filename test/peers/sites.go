@@ -81,8 +81,8 @@ func etcdAtSites(ctx context.Context, s settings) (f figures, err error) {
 	from := time.Now().Add(warmUp)
 	took, failures := make([][]float64, len(sites)), make([]error, len(sites))
 	var all sync.WaitGroup
-	for i, client := range clients {
-		all.Go(func() { took[i], failures[i] = callMember(ctx, client, term, from, from.Add(s.length)) })
+	for i, m := range members {
+		all.Go(func() { took[i], failures[i] = callMember(ctx, m.client, term, from, from.Add(s.length)) })
 	}
 	all.Wait()
 	if err := errors.Join(failures...); err != nil {
@@ -118,25 +118,33 @@ func electFirst(ctx context.Context, members []etcdMember, clients []*clientv3.C
 	return term, err
 }
 
-// callMember writes, reads and watches one key at a member. It returns the milliseconds of the puts begun between two times.
-func callMember(ctx context.Context, client *clientv3.Client, term uint64, from, until time.Time) (took []float64, err error) {
+// callMember writes, reads and watches one key at a member, each over its own connection. It returns the milliseconds
+// of the puts begun between two times.
+func callMember(ctx context.Context, address string, term uint64, from, until time.Time) (took []float64, err error) {
 	const key = "account"
+	var writer, reader, watcher *clientv3.Client
+	for _, client := range []**clientv3.Client{&writer, &reader, &watcher} {
+		if *client, err = etcdClient(address); err != nil {
+			return nil, err
+		}
+		defer (*client).Close()
+	}
 	ctx, cancel := context.WithDeadline(ctx, until.Add(time.Minute))
 	defer cancel()
 	go func() {
-		for range client.Watch(ctx, key) {
+		for range watcher.Watch(ctx, key) {
 		}
 	}()
 	read := make(chan error)
 	go func() {
 		read <- repeat(readInterval, until, func() error {
-			_, err := client.Get(ctx, key, clientv3.WithSerializable())
+			_, err := reader.Get(ctx, key, clientv3.WithSerializable())
 			return err
 		})
 	}()
 	err = repeat(writeInterval, until, func() error {
 		began := time.Now()
-		put, err := client.Put(ctx, key, strings.Repeat("v", valueSize))
+		put, err := writer.Put(ctx, key, strings.Repeat("v", valueSize))
 		if err != nil || began.Before(from) {
 			return err
 		}
