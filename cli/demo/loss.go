@@ -94,8 +94,8 @@ func (d *demo) restoreSite() error {
 	return nil
 }
 
-// askers is how many questions are asked at once.
-const askers = 32
+// lookupBatch is how many receipts one request looks up.
+const lookupBatch = 1000
 
 // countLost asks the nodes that lost power, or the first node where none did,
 // for every transaction that was acknowledged.
@@ -129,33 +129,33 @@ func (d *demo) missingAt(ctx context.Context, n *localnet.Node) (int, error) {
 	}
 	bar := d.progress(what)
 	defer bar.End()
-	var mu sync.Mutex
-	var failed error
-	missing, next := 0, 0
-	var all sync.WaitGroup
-	for range askers {
-		all.Go(func() {
-			for {
-				mu.Lock()
-				i := next
-				next++
-				stop := failed != nil || i >= len(d.played)
-				mu.Unlock()
-				if stop {
-					return
-				}
-				out, err := c.GetReceipt(ctx, &api.GetReceiptRequest{Id: d.played[i].id})
-				mu.Lock()
-				if err != nil {
-					failed = fmt.Errorf("ask %s for a receipt: %w", n.Name, err)
-				} else if !out.Found || out.Block != d.played[i].height {
-					missing++
-				}
-				bar.Set(uint64(i), uint64(len(d.played)))
-				mu.Unlock()
+	missing := 0
+	for done := 0; done < len(d.played); {
+		batch := d.played[done:min(done+lookupBatch, len(d.played))]
+		heights, err := blockHeights(ctx, c, batch)
+		if err != nil {
+			return 0, errors.Join(fmt.Errorf("ask %s for receipts: %w", n.Name, err), c.Close())
+		}
+		for i, height := range heights {
+			if height != batch[i].height {
+				missing++
 			}
-		})
+		}
+		done += len(heights)
+		bar.Set(uint64(done), uint64(len(d.played)))
 	}
-	all.Wait()
-	return missing, errors.Join(failed, c.Close())
+	return missing, c.Close()
+}
+
+// blockHeights returns the block heights of the first transactions of a batch, at least one. A missing one has 0.
+func blockHeights(ctx context.Context, c *api.Client, batch []acknowledged) ([]uint64, error) {
+	in := &api.GetReceiptRequest{Id: batch[0].id}
+	for _, t := range batch[1:] {
+		in.MoreIds = append(in.MoreIds, t.id)
+	}
+	out, err := c.GetReceipt(ctx, in)
+	if err != nil {
+		return nil, err
+	}
+	return append([]uint64{out.Block}, out.MoreBlocks...), nil
 }

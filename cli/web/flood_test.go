@@ -227,6 +227,7 @@ func (n *flooded) fieldValues() map[string][]any {
 		"Year":                                {floodDay.Year()},
 		"Transaction":                         {dryRun},
 		"Parts":                               {[]preview.Part{{DryRun: dryRun}}},
+		"MoreIds":                             {slices.Repeat([][]byte{n.receipt.Id}, 1000)},
 		"SinceHeight":                         {uint64(1)},
 	} {
 		for field := range strings.FieldsSeq(fields) {

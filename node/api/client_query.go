@@ -178,6 +178,9 @@ func (c *Client) GetReceipt(ctx context.Context, in *GetReceiptRequest) (*GetRec
 		if out.Found && (!bytes.Equal(out.Id, in.Id) || out.Receipt != nil && !bytes.Equal(out.Receipt.Id, in.Id)) {
 			return status.Errorf(codes.DataLoss, "answered with the receipt of %x in place of %x: do not trust this node", out.Id, in.Id)
 		}
+		if len(out.MoreBlocks) > len(in.MoreIds) {
+			return status.Error(codes.DataLoss, "answered for more transactions than were asked for: do not trust this node")
+		}
 		return nil
 	})
 	if err != nil {
@@ -185,6 +188,9 @@ func (c *Client) GetReceipt(ctx context.Context, in *GetReceiptRequest) (*GetRec
 	}
 	if out.Found {
 		c.saw(tx.Receipt{Height: out.Block})
+	}
+	for _, height := range out.MoreBlocks {
+		c.saw(tx.Receipt{Height: height})
 	}
 	return out, nil
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"strconv"
 
+	"carbonledger/internal/readwork"
 	"carbonledger/tx"
 )
 
@@ -31,15 +32,22 @@ func first(errs ...error) error {
 
 func (s service) GetReceipt(ctx context.Context, in *GetReceiptRequest) (*GetReceiptResponse, error) {
 	id, err := wantID(in.Id)
-	if err != nil {
+	if err := first(err, mayIDs("more_ids", in.MoreIds)); err != nil {
 		return nil, err
 	}
 	return read(ctx, s.Server, in, in.MinHeight, func(v View, h uint64, who *access) (*GetReceiptResponse, error) {
+		more, err := blocksOf(v, in.MoreIds, readwork.FromContext(ctx))
+		if err != nil {
+			return nil, err
+		}
 		r, ok, err := v.Receipt(id)
 		if err != nil || !ok {
-			return &GetReceiptResponse{Height: h}, err
+			return &GetReceiptResponse{Height: h, MoreBlocks: more}, err
 		}
-		out := &GetReceiptResponse{Height: h, Found: true, Id: r.Id, Block: r.Height, Position: r.Position, Accepted: r.Reason == tx.Accepted}
+		out := &GetReceiptResponse{
+			Height: h, Found: true, Id: r.Id, Block: r.Height, Position: r.Position, Accepted: r.Reason == tx.Accepted,
+			MoreBlocks: more,
+		}
 		whole, err := who.whole(r.Party)
 		if whole {
 			out.Receipt, who.subject = &r, who.about(r.Party)
@@ -48,6 +56,21 @@ func (s service) GetReceipt(ctx context.Context, in *GetReceiptRequest) (*GetRec
 		}
 		return out, err
 	})
+}
+
+// blocksOf returns the height of each transaction's block, or 0 if it has none, until the page is full.
+func blocksOf(v View, ids [][]byte, m *readwork.Meter) (heights []uint64, err error) {
+	for _, id := range ids {
+		if m.PageFull() {
+			break
+		}
+		r, _, err := v.Receipt(tx.ID(id))
+		if err != nil {
+			return nil, err
+		}
+		heights = append(heights, r.Height)
+	}
+	return heights, nil
 }
 
 func (s service) GetParty(ctx context.Context, in *GetPartyRequest) (*GetPartyResponse, error) {

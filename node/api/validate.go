@@ -65,6 +65,18 @@ func wantID(b []byte) (tx.ID, error) {
 	return tx.ID(b), nil
 }
 
+func mayIDs(field string, all [][]byte) error {
+	if len(all) > maxItems {
+		return badRequest("%s: has %d ids, want at most %d: split them over several requests", field, len(all), maxItems)
+	}
+	for i, b := range all {
+		if len(b) != len(tx.ID{}) {
+			return badRequest("%s[%d]: has %d bytes, want %d", field, i, len(b), len(tx.ID{}))
+		}
+	}
+	return nil
+}
+
 func mayID(b []byte) error {
 	if len(b) == 0 {
 		return nil
