@@ -41,6 +41,28 @@ var (
 type trials struct {
 	budgets  allowance.Buckets[reflect.Type]
 	panicked time.Time
+	// idle hands a dry run to a worker that has finished an earlier one.
+	idle chan func()
+}
+
+// start begins a dry run on an idle worker, or else on a new one, which lasts until ctx ends. Growing the stack of a new
+// goroutine costs more than the dry run of a small block.
+func (t *trials) start(ctx context.Context, run func()) {
+	select {
+	case t.idle <- run:
+		return
+	default:
+	}
+	go func() {
+		for {
+			run()
+			select {
+			case run = <-t.idle:
+			case <-ctx.Done():
+				return
+			}
+		}
+	}()
 }
 
 // cautious reports whether a bug that panics is known. The leader then dry-runs every block, and only when none is in
@@ -139,7 +161,7 @@ func (pr *proposer) runTrial(ctx context.Context, stamp tx.Instant, all []tx.Ver
 		giveUp = time.After(pr.cfg.stallUnit())
 	}
 	result := make(chan error, 1)
-	go func() { result <- pr.stores.ledger().Try(stamp, all) }() // closing the ledger waits for it
+	pr.trials.start(ctx, func() { result <- pr.stores.ledger().Try(stamp, all) }) // closing the ledger waits for it
 	select {
 	case err := <-result:
 		report, _ := errors.AsType[*bug.Report](err) // any other error stops the node when it applies the block

@@ -9,6 +9,24 @@ import (
 	"carbonledger/tx"
 )
 
+// The bubble fails the test if a worker outlives its context.
+func TestStuckTrialDelaysNoOther(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		workers := trials{idle: make(chan func())}
+		stuck := make(chan struct{})
+		defer close(stuck)
+		workers.start(t.Context(), func() { <-stuck })
+		ran := 0
+		for range 3 {
+			workers.start(t.Context(), func() { ran++ })
+			synctest.Wait()
+		}
+		if ran != 3 {
+			t.Errorf("%d of 3 dry runs ran beside a stuck one", ran)
+		}
+	})
+}
+
 func TestTrialBudget(t *testing.T) {
 	block := func(work int64, operations ...tx.Operation) *proposal {
 		return &proposal{work: work, positions: []position{{request: &request{items: []item{{operations: operations}}}}}}
