@@ -53,8 +53,9 @@ type pendingBlock struct {
 	rejection []error
 	// used is the metered work of executing the block.
 	used meter.Work
-	// written lists the block's changes to the records that previews show (see package figure).
+	// written lists the block's changes to the records that wanted selects, for previews. A dry run selects none.
 	written []recordChange
+	wanted  func(key string) bool
 	// phase and running (the position of the current transaction) locate a panic for the bug report.
 	phase   string
 	running int
@@ -133,7 +134,7 @@ func execute(x *rule.Tx, w *pendingBlock, now *position, t *newestTree) (receipt
 			record(nil, nil)
 			records[0].Work = work
 			touch(x, "")
-			w.written = changesOf(w.written, x, now.size)
+			w.written = changesOf(w.written, x, now.size, w.wanted)
 			trace = binary.BigEndian.AppendUint64(trace, x.Trace.Sum64())
 		}
 		w.used = x.Meter.Used()
@@ -146,7 +147,7 @@ func execute(x *rule.Tx, w *pendingBlock, now *position, t *newestTree) (receipt
 			if w.used += x.Meter.Used(); recorded {
 				record(raw, r)
 				touch(x, r.Party)
-				w.written = changesOf(w.written, x, r.Index)
+				w.written = changesOf(w.written, x, r.Index, w.wanted)
 				trace = binary.BigEndian.AppendUint64(trace, x.Trace.Sum64())
 			}
 		}

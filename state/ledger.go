@@ -289,6 +289,12 @@ func (l *Ledger) applyOne(w *pendingBlock) (a Applied, err error) {
 	var c changes
 	var receipts []tx.Receipt
 	var hash tx.ID
+	if l.options.Replay {
+		w.wanted = keepsReplaced
+	} else {
+		w.wanted = previewed
+		w.written = make([]recordChange, 0, 2*len(w.verified)) // a transfer changes two holdings
+	}
 	err = w.guard(l.x, func() {
 		receipts, c.outcomes, c.trace = execute(l.x, w, &l.now, &l.newest)
 		c.writes = l.x.Written()

@@ -7,8 +7,10 @@ import (
 
 	"carbonledger/internal/previewing"
 	"carbonledger/state"
+	"carbonledger/tx"
 
 	"github.com/cockroachdb/datadriven"
+	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
 // previews is a ledger on which a test books and previews lines of a rule script.
@@ -114,6 +116,18 @@ func TestPreviewOfAnOlderRequest(t *testing.T) {
 	later := p.book("registry last: set-group party=e2 group=Last doc=d")
 	p.expect("1 of registry, group Right>Mispelt, outdated group Other>Right, compared with 0", made, older)
 	p.expect("1 of registry, group Right>Mispelt", later-1, older)
+}
+
+// A validator can start from a ledger that was replayed from the log, and must then compare older requests too.
+func TestPreviewOnAReplayedLedger(t *testing.T) {
+	p := newPreviews(t)
+	made := p.book("registry first: set-group party=e0 group=First doc=d")
+	p.book("registry right: set-group party=e0 group=Right doc=d")
+	p.must(p.ledger.Close())
+	p.ledger = simMust(state.Open("replayed", p.f, tx.NewVerifier(p.f.Hash), state.Options{FS: vfs.NewMem(), Replay: true}))
+	simMust(p.ledger.Apply(p.entries))
+	p.expect("1 of registry, group Right>Mispelt, outdated group First>Right",
+		made, "registry older by=registry: set-group party=e0 group=Mispelt doc=d")
 }
 
 func TestPreviewOfAnApproval(t *testing.T) {

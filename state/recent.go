@@ -24,23 +24,29 @@ type recordChange struct {
 	figure.Change
 }
 
-// changesOf appends to all the current transaction's changes to the records that previews show, in order of first
-// write. index is the transaction's log index.
-func changesOf(all []recordChange, x *rule.Tx, index uint64) []recordChange {
-	first := len(all)
-	cells := make([]*rule.Cell, 0, 16)
+// previewed reports whether previews show a record.
+func previewed(key string) bool { return figure.Of(key).Shown() }
+
+// keepsReplaced reports whether the store keeps the values that blocks replace in a record.
+func keepsReplaced(key string) bool {
+	return !rule.Versioned(key[0]) && previewed(key) && !figure.Of(key).Transient
+}
+
+// changesOf appends to all the current transaction's changes to the wanted records, in order of first write. index is
+// the transaction's log index. A nil wanted selects none.
+func changesOf(all []recordChange, x *rule.Tx, index uint64, wanted func(key string) bool) []recordChange {
+	if wanted == nil {
+		return all
+	}
 	for _, u := range x.Undo {
-		if c := u.Cell; !c.Touched && figure.Of(c.Key).Shown() {
+		if c := u.Cell; !c.Touched && wanted(c.Key) {
 			c.Touched = true
-			cells = append(cells, c)
-			all = append(all, recordChange{index, figure.Change{Key: c.Key, After: c.Value}})
+			all = append(all, recordChange{index, figure.Change{Key: c.Key, Before: u.Before, After: c.Value}})
 		}
 	}
-	x.AsBefore(func() {
-		for i, c := range cells {
-			all[first+i].Before, c.Touched = c.Value, false
-		}
-	})
+	for _, u := range x.Undo {
+		u.Cell.Touched = false
+	}
 	return all
 }
 
@@ -63,9 +69,9 @@ type recentBlock struct {
 
 func (r *recentChanges) add(first, end uint64, changes []recordChange) {
 	const overhead = 256 // the values share their memory with others of the block
-	b := recentBlock{first, end, changes, overhead * int(end-first)}
+	b := recentBlock{first, end, changes, overhead * (int(end-first) + cap(changes))}
 	for _, c := range changes {
-		b.bytes += overhead + len(c.Before) + len(c.After)
+		b.bytes += len(c.Before) + len(c.After)
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -117,7 +123,7 @@ func (l *Ledger) keepReplaced(b *pebble.Batch, height uint64, changes []recordCh
 		from = height - 1
 	}
 	for _, c := range slices.Backward(changes) { // backwards, so that a record's first change in the block wins
-		if err == nil && !rule.Versioned(c.Key[0]) && !figure.Of(c.Key).Transient {
+		if err == nil && keepsReplaced(c.Key) {
 			err = b.Set(binary.BigEndian.AppendUint64(replacedPrefix(c.Key), height), c.Before, nil)
 		}
 	}

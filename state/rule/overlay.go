@@ -78,9 +78,9 @@ func (c *Cell) Number() int64 {
 }
 
 type undo struct {
-	Cell  *Cell
-	value []byte
-	dirty bool
+	Cell   *Cell
+	Before []byte // the value that the write replaced
+	dirty  bool
 }
 
 // Store has the records that earlier blocks left.
@@ -237,14 +237,14 @@ func (o *Overlay) Begin() {
 // rollBack takes every write since Begin back, as if it had never been.
 func (o *Overlay) rollBack() {
 	for _, u := range slices.Backward(o.Undo) {
-		u.Cell.Value, u.Cell.dirty = u.value, u.dirty
+		u.Cell.Value, u.Cell.dirty = u.Before, u.dirty
 	}
 	o.Begin()
 }
 
 // AsBefore calls read with the records as they were when the transaction began. read must not write.
 func (o *Overlay) AsBefore(read func()) {
-	swap := func(u *undo) { u.Cell.Value, u.value = u.value, u.Cell.Value }
+	swap := func(u *undo) { u.Cell.Value, u.Before = u.Before, u.Cell.Value }
 	for i := range slices.Backward(o.Undo) {
 		swap(&o.Undo[i])
 	}

@@ -24,7 +24,7 @@ func (x *Tx) checkWritten(from int) *tx.Rejection {
 			continue
 		}
 		checked = append(checked, u.Cell)
-		if n := check(x, u.Cell, u.value); n != nil {
+		if n := check(x, u.Cell, u.Before); n != nil {
 			return n
 		}
 	}
