@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"time"
 
 	"carbonledger/internal/bug"
@@ -186,8 +187,8 @@ func restoreIfBehind(s *stores, snapshots raft.SnapshotStore, id string) error {
 	return s.restoreContent(head, from)
 }
 
-// afterApply runs after a batch of blocks was executed. It reloads the validators, attests the new head, wakes the
-// goroutines that wait for it, and reports metrics. took is the execution time.
+// afterApply runs after a batch of blocks was executed. It reloads the validators if they may have changed, attests the
+// new head, wakes the goroutines that wait for it, and reports metrics. took is the execution time.
 func (f *fsm) afterApply(applied []state.Applied, took time.Duration) {
 	transactions, rejected := 0, []tx.Reason(nil)
 	for i := range applied {
@@ -203,7 +204,9 @@ func (f *fsm) afterApply(applied []state.Applied, took time.Duration) {
 			}
 		}
 	}
-	f.reloadValidators()
+	if slices.ContainsFunc(applied, func(a state.Applied) bool { return !a.SameValidators }) {
+		f.reloadValidators()
+	}
 	f.agreement.attestAndWake()
 	if o := f.cfg.Observer.Applied; o != nil {
 		o(len(applied), transactions, rejected, took)

@@ -3,6 +3,7 @@ package state
 import (
 	"encoding/binary"
 	"fmt"
+	"slices"
 
 	"github.com/cockroachdb/pebble/v2"
 
@@ -69,6 +70,14 @@ type changes struct {
 	history  []byte
 	written  []recordChange
 	next     position
+}
+
+// keepsValidators computes Applied.SameValidators. A parameter's value depends on the day and the protocol version.
+func (c *changes) keepsValidators(before *rule.Facts) bool {
+	written := slices.ContainsFunc(c.writes, func(w *rule.Cell) bool {
+		return w.Key[0] == governance.RangeValidators || w.Key[0] == rule.RangeParameter
+	})
+	return !written && c.next.facts.Day() == before.Day() && c.next.facts.Version == before.Version
 }
 
 // outcome is an entry of the transparency log, with its encoding and leaf hash, so that both are computed only once.

@@ -43,6 +43,9 @@ type Applied struct {
 	Skipped bool
 	// Work is the metered work that the block used, in units, including time-driven work.
 	Work int64
+	// SameValidators is true if the block cannot have changed the results of View.Validators and
+	// View.AcknowledgedSites.
+	SameValidators bool
 }
 
 // Ledger is one replica of the state machine. Apply and Checkpoint must be called from a single goroutine. The other
@@ -312,13 +315,17 @@ func (l *Ledger) applyOne(w *pendingBlock) (a Applied, err error) {
 	if !l.options.Replay {
 		l.recent.add(l.now.size, next.size, w.written)
 	}
+	same := c.keepsValidators(&l.now.facts)
 	if err := l.commit(&c); err != nil {
 		return a, err
 	}
 	if !endsEpoch(l.x) {
 		l.newest.wrote(c.writes)
 	}
-	return Applied{Height: next.height, Hash: next.hash, Time: next.facts.Time, Receipts: receipts, Work: w.used.Units()}, nil
+	return Applied{
+		Height: next.height, Hash: next.hash, Time: next.facts.Time, Receipts: receipts, Work: w.used.Units(),
+		SameValidators: same,
+	}, nil
 }
 
 // commit writes a block's changes and publishes the new position, atomically for new views. It does not sync, because
