@@ -65,17 +65,20 @@ var trusted = sync.OnceValue(func() kernel { return checked(available()) })
 // checked returns k if it agrees with crypto/sha256 in every lane, on messages of one block and of two, and nil
 // otherwise. Validators that share a faulty kernel would agree with each other on wrong state roots.
 func checked(k kernel) kernel {
-	b := Batch{kernel: k, start: initial}
+	if k == nil {
+		return nil
+	}
 	message := func(m []byte, i int) []byte {
-		for j := range 7*i + 1 { // up to 50 bytes in the first eight lanes, and from 57 in the next
+		for j := range 7*i + 1 { // up to 50 bytes in the first group of lanes, and from 57 in the second
 			m = append(m, byte(i+31*j))
 		}
 		return m
 	}
+	b := keyed(k, initial, 0x36) // the key is hashed from the initial state, and the messages from another
 	var sums [maxBlocks * lanes][Size]byte
 	b.Each(sums[:], message)
 	for i, sum := range sums {
-		if sum != sha256.Sum256(message(nil, i)) {
+		if sum != Sum(b.prefix, message(nil, i)) {
 			return nil
 		}
 	}
@@ -154,12 +157,12 @@ func NewMAC(key [Size]byte) MAC {
 	if trusted() == nil {
 		return MAC{plain: hmac.New(sha256.New, key[:])}
 	}
-	return MAC{inner: keyed(key, 0x36), outer: keyed(key, 0x5c)}
+	return MAC{inner: keyed(trusted(), key, 0x36), outer: keyed(trusted(), key, 0x5c)}
 }
 
 // keyed returns a Batch whose messages follow the padded key.
-func keyed(key [Size]byte, pad byte) *Batch {
-	b := NewBatch()
+func keyed(k kernel, key [Size]byte, pad byte) *Batch {
+	b := &Batch{kernel: k, start: initial}
 	b.prefix = append(key[:], make([]byte, sha256.BlockSize-Size)...)
 	for i := range b.prefix {
 		b.prefix[i] ^= pad

@@ -3,7 +3,7 @@ package digest
 import (
 	"crypto/hmac"
 	"crypto/sha256"
-	"encoding/binary"
+	"encoding"
 	"math/rand/v2"
 	"testing"
 )
@@ -22,17 +22,28 @@ func use(t testing.TB, name string) {
 	t.Cleanup(func() { trusted = usual })
 }
 
-// portable computes what a kernel must, from the initial state, by reading the length in each lane's padding.
-func portable(sums *[lanes][Size]byte, _ *[Size]byte, messages *[lanes]lane, blocks int) {
+// portable is a kernel on any processor. It loads and reads the state of crypto/sha256, which follows a 4-byte tag.
+func portable(sums *[lanes][Size]byte, start *[Size]byte, messages *[lanes]lane, blocks int) {
 	for i := range messages {
-		bits := binary.BigEndian.Uint64(messages[i][blocks*sha256.BlockSize-8:])
-		sums[i] = sha256.Sum256(messages[i][:bits/8])
+		h := sha256.New()
+		state, _ := h.(encoding.BinaryMarshaler).MarshalBinary()
+		copy(state[4:], start[:])
+		_ = h.(encoding.BinaryUnmarshaler).UnmarshalBinary(state)
+		h.Write(messages[i][:blocks*sha256.BlockSize])
+		state, _ = h.(encoding.BinaryMarshaler).MarshalBinary()
+		sums[i] = [Size]byte(state[4:])
 	}
 }
 
 func TestOnlyACorrectKernelIsUsed(t *testing.T) {
 	if checked(portable) == nil || available() != nil && trusted() == nil {
 		t.Error("a correct kernel is not used")
+	}
+	ignoresStart := func(sums *[lanes][Size]byte, _ *[Size]byte, messages *[lanes]lane, blocks int) {
+		portable(sums, &initial, messages, blocks)
+	}
+	if checked(ignoresStart) != nil {
+		t.Error("a kernel is used that ignores the start state")
 	}
 	for faultyLane := range lanes {
 		for faultyBlocks := 1; faultyBlocks <= maxBlocks; faultyBlocks++ {
