@@ -208,6 +208,10 @@ func (n *flooded) fieldValues() map[string][]any {
 	}
 	dryRun, err := tx.NewDryRun(n.world.Founding.Hash, body, worstcase.Key("e1", 0))
 	n.must(err)
+	ids := [][]byte{n.receipt.Id}
+	for i := range 999 {
+		ids = append(ids, fmt.Appendf(nil, "%032d", i))
+	}
 	values := map[string][]any{}
 	for fields, tried := range map[string][]any{
 		// Zero is the most expensive: the first and largest page.
@@ -227,7 +231,7 @@ func (n *flooded) fieldValues() map[string][]any {
 		"Year":                                {floodDay.Year()},
 		"Transaction":                         {dryRun},
 		"Parts":                               {[]preview.Part{{DryRun: dryRun}}},
-		"MoreIds":                             {slices.Repeat([][]byte{n.receipt.Id}, 1000)},
+		"MoreIds":                             {ids},
 		"SinceHeight":                         {uint64(1)},
 	} {
 		for field := range strings.FieldsSeq(fields) {

@@ -171,7 +171,7 @@ func (c *Client) eventsOf(ctx context.Context, n *node, authenticate credential,
 	return err
 }
 
-// GetReceipt asks for the outcome of a transaction.
+// GetReceipt asks for the outcome of a transaction. MoreBlocks may be shorter than MoreIds: ask again for the rest.
 func (c *Client) GetReceipt(ctx context.Context, in *GetReceiptRequest) (*GetReceiptResponse, error) {
 	out := &GetReceiptResponse{}
 	err := c.ask(ctx, "GetReceipt", rights["GetReceipt"] != forAll, in, out, func() error {

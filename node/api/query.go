@@ -59,16 +59,22 @@ func (s service) GetReceipt(ctx context.Context, in *GetReceiptRequest) (*GetRec
 }
 
 // blocksOf returns the height of each transaction's block, or 0 if it has none, until the page is full.
+// Where it ends must not reveal the size of a transaction, so the limit is blurred and a repeated ID is read once.
 func blocksOf(v View, ids [][]byte, m *readwork.Meter) (heights []uint64, err error) {
+	m.Blur()
+	seen := map[tx.ID]uint64{}
 	for _, id := range ids {
 		if m.PageFull() {
 			break
 		}
-		r, _, err := v.Receipt(tx.ID(id))
-		if err != nil {
-			return nil, err
+		if _, repeated := seen[tx.ID(id)]; !repeated {
+			r, _, err := v.Receipt(tx.ID(id))
+			if err != nil {
+				return nil, err
+			}
+			seen[tx.ID(id)] = r.Height
 		}
-		heights = append(heights, r.Height)
+		heights = append(heights, seen[tx.ID(id)])
 	}
 	return heights, nil
 }

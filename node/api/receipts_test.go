@@ -1,6 +1,7 @@
 package api
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -46,16 +47,33 @@ func TestReceiptsInBatches(t *testing.T) {
 
 func TestBatchOfReceiptsEndsWithThePage(t *testing.T) {
 	s := newSolo(t, 1)
-	ids := slices.Repeat([][]byte{s.must(t, "bank", "r", deposit("e00", 1)).Id}, maxItems)
-	v, err := s.View(t.Context(), 0)
-	if err != nil {
-		t.Fatal(err)
+	repeated := slices.Repeat([][]byte{s.must(t, "bank", "r", deposit("e00", 1)).Id}, maxItems)
+	var distinct [][]byte
+	for i := range maxItems {
+		distinct = append(distinct, fmt.Appendf(nil, "%032d", i))
 	}
-	defer closeQuietly(v)
-	m := &readwork.Meter{Page: readwork.Small}
-	v.(*state.View).CountWork(m)
-	heights, err := blocksOf(v, ids, m)
-	if err != nil || len(heights) == 0 || len(heights) == len(ids) {
-		t.Errorf("%d of %d heights, and error %v", len(heights), len(ids), err)
+	answered := func(ids [][]byte) int {
+		v, err := s.View(t.Context(), 0)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer closeQuietly(v)
+		m := &readwork.Meter{Page: readwork.Small}
+		v.(*state.View).CountWork(m)
+		heights, err := blocksOf(v, ids, m)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return len(heights)
+	}
+	if n := answered(repeated); n != maxItems {
+		t.Errorf("the page ends after %d repetitions, which tells the size of the transaction", n)
+	}
+	var ends []int
+	for range 20 {
+		ends = append(ends, answered(distinct))
+	}
+	if slices.Min(ends) == slices.Max(ends) || slices.Min(ends) == 0 || slices.Max(ends) == maxItems {
+		t.Errorf("pages end after %v ids, want early ends that vary", ends)
 	}
 }
