@@ -36,8 +36,8 @@ var (
 	errDueWork  = unavailable("due work panics, so the ledger waits for a corrected program")
 )
 
-// trials holds the budgets for the leader's dry runs of blocks, and the time of the last panic in one. Only the
-// goroutine that proposes blocks uses it.
+// trials holds the budgets for the leader's dry runs of blocks, the time of the last panic in one, and the workers.
+// Only the goroutine that proposes blocks calls its methods.
 type trials struct {
 	budgets  allowance.Buckets[reflect.Type]
 	panicked time.Time
@@ -48,6 +48,9 @@ type trials struct {
 // start begins a dry run on an idle worker, or else on a new one, which lasts until ctx ends. Growing the stack of a new
 // goroutine costs more than the dry run of a small block.
 func (t *trials) start(ctx context.Context, run func()) {
+	if t.idle == nil {
+		t.idle = make(chan func())
+	}
 	select {
 	case t.idle <- run:
 		return

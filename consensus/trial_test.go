@@ -12,7 +12,7 @@ import (
 // The bubble fails the test if a worker outlives its context.
 func TestStuckTrialDelaysNoOther(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		workers := trials{idle: make(chan func())}
+		var workers trials
 		stuck := make(chan struct{})
 		defer close(stuck)
 		workers.start(t.Context(), func() { <-stuck })

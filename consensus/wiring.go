@@ -143,7 +143,7 @@ func (n *Node) wireRequests(s *shared) {
 	n.proposer = &proposer{
 		cfg: cfg, life: n.life, raft: n.raft, stores: n.stores, history: s.history, validators: n.validators,
 		stages: s.stages, pace: s.pace, pool: s.pool, agreement: n.agreement, timekeeper: n.timekeeper,
-		transport: n.transport, handover: n.handover, trials: trials{idle: make(chan func())},
+		transport: n.transport, handover: n.handover,
 	}
 	admission := &admission{cfg: cfg, stores: n.stores, stages: s.stages, quotas: s.pool.quotas}
 	n.membership = &membership{

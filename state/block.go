@@ -72,8 +72,8 @@ type changes struct {
 	next     position
 }
 
-// keepsValidators computes Applied.SameValidators. A parameter's value depends on the day and the protocol version.
-func (c *changes) keepsValidators(before *rule.Facts) bool {
+// sameValidators computes Applied.SameValidators. A parameter's value depends on the day and the protocol version.
+func (c *changes) sameValidators(before *rule.Facts) bool {
 	written := slices.ContainsFunc(c.writes, func(w *rule.Cell) bool {
 		return w.Key[0] == governance.RangeValidators || w.Key[0] == rule.RangeParameter
 	})

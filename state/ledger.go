@@ -293,7 +293,7 @@ func (l *Ledger) applyOne(w *pendingBlock) (a Applied, err error) {
 	var receipts []tx.Receipt
 	var hash tx.ID
 	if l.options.Replay {
-		w.wanted = keepsReplaced
+		w.wanted = storesReplaced
 	} else {
 		w.wanted = previewed
 		w.written = make([]recordChange, 0, 2*len(w.verified)) // a transfer changes two holdings
@@ -315,7 +315,7 @@ func (l *Ledger) applyOne(w *pendingBlock) (a Applied, err error) {
 	if !l.options.Replay {
 		l.recent.add(l.now.size, next.size, w.written)
 	}
-	same := c.keepsValidators(&l.now.facts)
+	same := c.sameValidators(&l.now.facts)
 	if err := l.commit(&c); err != nil {
 		return a, err
 	}

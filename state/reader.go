@@ -45,7 +45,7 @@ func (r *reader) get(key []byte) ([]byte, error) {
 
 // getFrom returns a copy of a record in its stored form, including any link to its history, or nil if there is none.
 func getFrom(store storeReader, key []byte) ([]byte, error) {
-	// These records are cached, because they are read after every block.
+	// These records are cached, because they are read often.
 	keep := key[0] == governance.RangeValidators || key[0] == rule.LocalArchive
 	b, ok, err := ledgerStore{store}.Read([]byte{}, key, keep)
 	if err != nil {

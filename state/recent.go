@@ -27,8 +27,8 @@ type recordChange struct {
 // previewed reports whether previews show a record.
 func previewed(key string) bool { return figure.Of(key).Shown() }
 
-// keepsReplaced reports whether the store keeps the values that blocks replace in a record.
-func keepsReplaced(key string) bool {
+// storesReplaced reports whether the store keeps the values that blocks replace in a record.
+func storesReplaced(key string) bool {
 	return !rule.Versioned(key[0]) && previewed(key) && !figure.Of(key).Transient
 }
 
@@ -69,9 +69,10 @@ type recentBlock struct {
 
 func (r *recentChanges) add(first, end uint64, changes []recordChange) {
 	const overhead = 256 // the values share their memory with others of the block
-	b := recentBlock{first, end, changes, overhead * (int(end-first) + cap(changes))}
+	const slot = 72      // the size of a recordChange
+	b := recentBlock{first, end, changes, overhead*int(end-first) + slot*(cap(changes)-len(changes))}
 	for _, c := range changes {
-		b.bytes += len(c.Before) + len(c.After)
+		b.bytes += overhead + len(c.Before) + len(c.After)
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -123,7 +124,7 @@ func (l *Ledger) keepReplaced(b *pebble.Batch, height uint64, changes []recordCh
 		from = height - 1
 	}
 	for _, c := range slices.Backward(changes) { // backwards, so that a record's first change in the block wins
-		if err == nil && keepsReplaced(c.Key) {
+		if err == nil && storesReplaced(c.Key) {
 			err = b.Set(binary.BigEndian.AppendUint64(replacedPrefix(c.Key), height), c.Before, nil)
 		}
 	}

@@ -34,7 +34,7 @@ type Cell struct {
 	Key   string
 	Value []byte // nil: there is no such record
 	dirty bool   // to be written when the block is committed
-	// Touched is set for the time in which intoStatements looks at the cell.
+	// Touched marks a cell during one pass over the undo log, which clears it again.
 	Touched bool
 	hash    uint32 // of Key, for the cellTable
 	// stored is the record as the store has it, until somebody asks for its trail.

@@ -128,9 +128,9 @@ func (l load) puts(ctx context.Context, leader string, length time.Duration) (fi
 			}
 		})
 	}
-	perSecond, err := rate(ctx, length, failed, func(context.Context) (int64, error) {
+	perSecond, err := rate(ctx, length, failed, func() int64 {
 		counting.Store(true)
-		return done.Load(), nil
+		return done.Load()
 	})
 	cancel()
 	all.Wait()
@@ -138,7 +138,7 @@ func (l load) puts(ctx context.Context, leader string, length time.Duration) (fi
 }
 
 // rate counts for a time, once the load has gone on for warmUp.
-func rate(ctx context.Context, length time.Duration, failed <-chan error, count func(context.Context) (int64, error)) (float64, error) {
+func rate(ctx context.Context, length time.Duration, failed <-chan error, count func() int64) (float64, error) {
 	wait := func(d time.Duration) error {
 		select {
 		case <-ctx.Done():
@@ -152,14 +152,10 @@ func rate(ctx context.Context, length time.Duration, failed <-chan error, count 
 	if err := wait(warmUp); err != nil {
 		return 0, err
 	}
-	before, err := count(ctx)
-	if err != nil {
-		return 0, err
-	}
+	before := count()
 	began := time.Now()
 	if err := wait(length); err != nil {
 		return 0, err
 	}
-	after, err := count(ctx)
-	return float64(after-before) / time.Since(began).Seconds(), err
+	return float64(count()-before) / time.Since(began).Seconds(), nil
 }

@@ -55,8 +55,8 @@ const root = "../.."
 const usage = `Measure carbonledger on this machine, in turn with etcd and PostgreSQL.
 
 All sync to the disk that holds TMPDIR. Each validator verifies every transaction's signature; the other
-systems get unsigned ones, over as many connections. PostgreSQL must be installed; etcd is built here.
-Relative paths start in test/peers.
+systems get unsigned ones. In each row all systems have the same number of connections. PostgreSQL must
+be installed; etcd is built here. Relative paths start in test/peers.
 
   go run -C test/peers . --quick
   go run -C test/peers . --quick --baseline /tmp/carbonledger-old
