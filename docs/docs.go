@@ -6,5 +6,5 @@ import "embed"
 
 // Files holds the pages and their pictures. README.md is the index.
 //
-//go:embed *.md */*.md */*.svg roles/*.png images/desk*.png
+//go:embed *.md */*.md roles/*.png images/desk*.png
 var Files embed.FS

@@ -18,7 +18,7 @@ var (
 	sealedValidators = flag.Int("sealed-validators", 3, "number of validators in TestOpeningInParts")
 )
 
-// TestOpeningInParts logs the figures of docs/design/performance.md.
+// TestOpeningInParts logs how long an opening takes. docs/design/performance.md has the command.
 func TestOpeningInParts(t *testing.T) {
 	t.Parallel()
 	const bidsEach = 20

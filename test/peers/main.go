@@ -64,7 +64,7 @@ be installed; etcd is built here. Relative paths start in test/peers.
   go run -C test/peers . --rows etcd
   go run -C test/peers . --outages
   go run -C test/peers . --outages --times 2 --systems carbonledger --events 'power|kill'
-  go run -C test/peers . --curves "$PWD/docs/performance"
+  go run -C test/peers . --curves /tmp/curves
 
 `
 

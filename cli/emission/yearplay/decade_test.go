@@ -36,7 +36,7 @@ var (
 )
 
 // BenchmarkDecade plays year after year on a real validator, and prints after each what people wait for.
-// docs/design/performance.md has the command and the results.
+// docs/design/performance.md has the command.
 func BenchmarkDecade(b *testing.B) {
 	if *program == "" {
 		b.Skip("give -program")
