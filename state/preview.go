@@ -137,7 +137,8 @@ func (s *series) add(i int, part previewing.Part) {
 	s.conclude(i, *s.asSigned, a.receipt)
 	s.noteHeight(t)
 	if a.receipt.Reason == tx.Accepted {
-		s.changes, s.Orders = changesOf(s.changes, a.x, 0, previewed), append(s.Orders, a.x.Orders...)
+		s.changes = changesOf(s.changes, a.x, 0, previewed)
+		s.Orders = append(s.Orders, a.x.Orders...)
 		s.keep(a.x)
 		for _, u := range a.x.Undo {
 			if figure.Unfinished(u.Cell.Key, u.Cell.Value) {

@@ -29,7 +29,9 @@ func (l lookups) GetReceipt(_ context.Context, in *api.GetReceiptRequest) (*api.
 func TestEveryLostOrMovedTransactionIsCounted(t *testing.T) {
 	var played []acknowledged
 	for range 400 {
-		lost, kept, moved := acknowledged{[]byte{0}, 1}, acknowledged{[]byte{2}, 2}, acknowledged{[]byte{4}, 3}
+		lost := acknowledged{[]byte{0}, 1}
+		kept := acknowledged{[]byte{2}, 2}
+		moved := acknowledged{[]byte{4}, 3}
 		played = append(played, lost, kept, moved)
 	}
 	for _, limit := range []int{0, 6, lookupBatch} {

@@ -112,7 +112,8 @@ func (l load) puts(ctx context.Context, leader string, length time.Duration) (fi
 	var done atomic.Int64
 	var counting atomic.Bool
 	var all sync.WaitGroup
-	failed, latencies := make(chan error, l.callers), make([][]float64, l.callers)
+	failed := make(chan error, l.callers)
+	latencies := make([][]float64, l.callers)
 	value := strings.Repeat("v", valueSize)
 	for i := range l.callers {
 		all.Go(func() {
