@@ -497,8 +497,8 @@ func (m *CheckResponse) GetExplanationChinese() string {
 type GetReceiptRequest struct {
 	Id        []byte `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
 	MinHeight uint64 `protobuf:"varint,2,opt,name=min_height,json=minHeight,proto3" json:"min_height,omitempty"`
-	// Up to 1,000 further transactions to look up, for more_blocks. Over HTTP, use POST. Earlier releases refuse the field
-	// in a signed or JSON request, and otherwise ignore it.
+	// Up to 1,000 transactions to look up besides id, which is still required. Over HTTP, use POST. Earlier releases
+	// refuse the field in a signed or JSON request, and otherwise ignore it.
 	MoreIds [][]byte `protobuf:"bytes,3,rep,name=more_ids,json=moreIds,proto3" json:"more_ids,omitempty"`
 }
 
@@ -571,8 +571,8 @@ type GetReceiptResponse struct {
 	// As in CheckResponse, if the caller may read the receipt.
 	Explanation        string `protobuf:"bytes,8,opt,name=explanation,proto3" json:"explanation,omitempty"`
 	ExplanationChinese string `protobuf:"bytes,9,opt,name=explanation_chinese,json=explanationChinese,proto3" json:"explanation_chinese,omitempty"`
-	// The block heights of the first transactions of more_ids, in order; 0 for one that was not seen. The list ends early
-	// at the work limit of a page: ask again for the rest.
+	// The block heights of the first transactions of more_ids, in order, whether accepted or rejected; 0 for one that was
+	// not seen. The list ends early at the work limit of a page: ask again for the rest.
 	MoreBlocks []uint64 `protobuf:"varint,10,rep,packed,name=more_blocks,json=moreBlocks,proto3" json:"more_blocks,omitempty"`
 }
 

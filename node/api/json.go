@@ -137,7 +137,8 @@ func normalizeQuery(r *http.Request) (*http.Request, error) {
 	}
 	for name, values := range query {
 		if len(values) > 1 {
-			return nil, badRequest("%s is given %d times", name, len(values))
+			return nil, badRequest("%s is given %d times: give it once, or send a list as JSON to the method's POST route",
+				name, len(values))
 		}
 	}
 	for name, header := range readOptions {

@@ -75,6 +75,8 @@ func TestJSON(t *testing.T) {
 		{"GET", "/v1/holdings?party=e02", "", bearer, 403, "reason:READ_NO_RIGHT"},
 		{"GET", "/v1/bulletins/yesterday", "", "", 400, `day "yesterday" is not a valid int32`},
 		{"GET", "/v1/parties?rolle=region", "", "", 400, "rolle: there is no such parameter; there are role, region"},
+		{"GET", "/v1/receipts/00?more_ids=00", "", "", 400, "more_ids cannot be given in a URL"},
+		{"GET", "/v1/receipts/00?more_ids=00&more_ids=01", "", "", 400, "send a list as JSON to the method's POST route"},
 		{"GET", "/v1/bulletins/2019-01-02", "", "", 404, "reason:NOT_FOUND"},
 		{"GET", "/v1/reasons", "", "", 200, "name:INSUFFICIENT_HOLDING number:43"},
 		{"GET", "/v1/nothing", "", "", 404, "/v1/openapi.json lists what there is"},

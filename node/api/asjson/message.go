@@ -109,12 +109,15 @@ func (m *Method) FromURL(r *http.Request) ([]byte, error) {
 	d, in := m.In, dynamicpb.NewMessage(m.In)
 	set := func(name, text string) error {
 		f := d.Fields().ByName(protoreflect.Name(name))
-		if f == nil || f.IsList() || f.Message() != nil {
+		if f == nil {
 			var all []string
 			for i := range d.Fields().Len() {
 				all = append(all, string(d.Fields().Get(i).Name()))
 			}
 			return fmt.Errorf("%.100s: there is no such parameter; there are %s", name, strings.Join(all, ", "))
+		}
+		if f.IsList() || f.Message() != nil {
+			return fmt.Errorf("%s cannot be given in a URL: send the request as JSON to the method's POST route", name)
 		}
 		v, ok := valueOf(f, text)
 		if !ok {
