@@ -30,7 +30,7 @@ var samples = map[string]sample{
 	"id": transactionIDs, "ListPrepared.id": unset, "Check.transaction": dryRuns, "transactions": ownRefusals,
 	"at_height": pastHeights, "once": values(true), "with_chain": values(nil, true),
 	"ListReads.from": values(int64(20200101)), "ListReads.to": values(int64(20200102)), "Blocks.from": values(int64(1)),
-	"opening":          values(nil, true),
+	"opening": values(nil, true), "more_ids": newestTransactionID,
 	"ListReads.backup": values(nil, true), "ListReads.answered": unset, "ListReads.copy": values(nil, true),
 	"CompareReplica.height": values(int64(2)), "block": values(true), "walk": values(nil, true),
 
@@ -64,6 +64,10 @@ func transactionIDs(n *network, _ string) (all []any) {
 		all = append(all, s.receipt.Id)
 	}
 	return all
+}
+
+func newestTransactionID(n *network, _ string) []any {
+	return []any{nil, n.sent[len(n.sent)-1].receipt.Id}
 }
 
 // dryRuns are the probes and those of the refused transactions. Anybody who has their bytes can repeat them.
