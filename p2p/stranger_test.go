@@ -205,6 +205,10 @@ func TestSilentPeerDoesNotHoldDial(t *testing.T) {
 	a, b := node(t, "a"), node(t, "b")
 	admit(a, b)
 	b.swarm.SetStreamHandler(func(network.Stream) {}) // accepts connections, but never replies
+	// Connect first, because a busy machine can spend the whole deadline on the handshake.
+	if _, err := a.connect(t.Context(), a.gate.member("b")); err != nil {
+		t.Fatal(err)
+	}
 	ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
 	defer cancel()
 	if _, err := a.Dial(ctx, "b", "raft"); err == nil || !strings.Contains(err.Error(), "does not answer") {
