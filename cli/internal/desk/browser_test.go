@@ -40,7 +40,7 @@ func newBrowser(t *testing.T) *tab {
 	if program == "" {
 		t.Fatal("no browser: run tools/browser/install")
 	}
-	// Each page compiles axe anew and runs it once or twice, so optimising it costs more time than it saves.
+	// Each page compiles axe again and runs it once or twice, so optimising it costs more time than it saves.
 	unoptimised := chromedp.Flag("js-flags", "--no-maglev --no-opt")
 	allocated, stop := chromedp.NewExecAllocator(t.Context(), append(chromedp.DefaultExecAllocatorOptions[:], unoptimised,
 		chromedp.ExecPath(program), chromedp.NoSandbox, chromedp.WindowSize(1280, 900), chromedp.WSURLReadTimeout(patience))...)
