@@ -1,12 +1,14 @@
 package web
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strings"
 	"sync"
 	"time"
 
+	"carbonledger/cli/internal/emissionyear"
 	"carbonledger/cli/internal/paging"
 	"carbonledger/cli/internal/parse"
 	"carbonledger/node/api"
@@ -57,19 +59,15 @@ func (s *Site) compliance(ctx context.Context, a *asked) (any, error) {
 		return nil, err
 	}
 	c.Capped = slices.DeleteFunc(listed.Instruments, func(l tx.Listing) bool { return !l.Cap.GetCapped() })
-	// Obligations of a year are due at the end of the next one.
-	for y := a.Head.Day.Year(); y > a.Head.Day.Year()-8; y-- {
-		out, err := s.Client.GetYearObligation(ctx, &api.GetYearObligationRequest{Year: y})
-		if err != nil && !api.IsNotFound(err) {
-			return nil, err
-		}
-		if err != nil || out.Obligation.Entities == 0 {
-			continue
-		}
-		c.Years = append(c.Years, y)
-		// Without a choice, the latest year with surrenders says more than a later one with none.
-		if asked == y || asked == 0 && (c.All == nil || !begun(c.All) && begun(&out.Obligation)) {
-			c.Year, c.All = y, &out.Obligation
+	all, usual, err := s.obligationYears(ctx, a)
+	if err != nil {
+		return nil, err
+	}
+	for _, y := range all {
+		c.Years = append(c.Years, y.Year)
+		if y.Year == cmp.Or(asked, usual) {
+			c.Year = y.Year
+			c.All = y
 		}
 	}
 	if c.All == nil {
@@ -104,6 +102,35 @@ func (s *Site) compliance(ctx context.Context, a *asked) (any, error) {
 	}
 	c.Corrections, err = s.correctionsOf(ctx, a, correctionFilter{Kind: obligationKinds, Year: c.Year})
 	return c, err
+}
+
+// obligationYears returns the totals of the recent years that have obligations, newest first, and the default year.
+func (s *Site) obligationYears(ctx context.Context, a *asked) (all []*tx.YearObligation, usual tx.Year, err error) {
+	var years []tx.Year
+	for y := a.Head.Day.Year(); y > a.Head.Day.Year()-8; y-- {
+		out, err := s.Client.GetYearObligation(ctx, &api.GetYearObligationRequest{Year: y})
+		if err != nil && !api.IsNotFound(err) {
+			return nil, 0, err
+		}
+		if err == nil && out.Obligation.Entities > 0 {
+			all = append(all, &out.Obligation)
+			years = append(years, y)
+		}
+	}
+	usual, err = s.currentYear(ctx, a, years)
+	// Until surrenders for the current year begin, its map is empty, and an earlier year says more.
+	for _, y := range all {
+		if y.Year <= usual && begun(y) {
+			return all, y.Year, err
+		}
+	}
+	return all, usual, err
+}
+
+// currentYear returns the one of some years on which a summary opens, or 0 if there are none.
+func (s *Site) currentYear(ctx context.Context, a *asked, years []tx.Year) (tx.Year, error) {
+	out, err := s.Client.ListParameters(ctx, &api.ListParametersRequest{})
+	return emissionyear.Current(years, a.Head.Day, out.GetParameters()), err
 }
 
 // begun reports whether anything has been surrendered or offset for a year.
@@ -158,7 +185,11 @@ func (s *Site) region(ctx context.Context, a *asked) (any, error) {
 		return nil, err
 	}
 	if year == 0 {
-		year = a.Head.Day.Year() - 1
+		_, usual, err := s.obligationYears(ctx, a)
+		if err != nil {
+			return nil, err
+		}
+		year = cmp.Or(usual, a.Head.Day.Year()-1)
 	}
 	p := &regionPage{Region: a.get("region"), Year: year}
 	region, err := s.Client.GetParty(ctx, &api.GetPartyRequest{Id: p.Region})

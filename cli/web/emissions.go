@@ -108,8 +108,9 @@ func (p *provinceEmissions) add(row *entityRow) {
 	}
 }
 
-// dataYears finds the years that have a list or verified emissions, and the newest one with verified emissions.
+// dataYears finds the years that have a list or verified emissions, and the current one with verified emissions.
 func (s *Site) dataYears(ctx context.Context, a *asked) (years []tx.Year, usual tx.Year, err error) {
+	var verifiedYears []tx.Year
 	for year := a.Head.Day.Year() + 1; year > a.Head.Day.Year()-8 && year >= 2019; year-- {
 		list, err := emissions.NewEmissionsClient(s.Client.Conn()).ListEnrolments(ctx, &emissions.ListEnrolmentsRequest{Year: year, Limit: 1})
 		if err != nil {
@@ -122,9 +123,13 @@ func (s *Site) dataYears(ctx context.Context, a *asked) (years []tx.Year, usual 
 		if len(list.Enrolments)+len(verified.Verifications) > 0 {
 			years = append(years, year)
 		}
-		if usual == 0 && len(verified.Verifications) > 0 {
-			usual = year
+		if len(verified.Verifications) > 0 {
+			verifiedYears = append(verifiedYears, year)
 		}
+	}
+	usual, err = s.currentYear(ctx, a, verifiedYears)
+	if err != nil {
+		return nil, 0, err
 	}
 	if usual == 0 && len(years) > 0 {
 		usual = years[0]

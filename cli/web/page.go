@@ -132,6 +132,7 @@ func (l language) words() template.FuncMap {
 		"day":   func(d tx.Day) string { return orNone(d != 0, d.String()) },
 		"price": func(f tx.Fen) string { return orNone(f != 0, f.String()) },
 		"name":  l.province,
+		"city":  l.city,
 		"large": l.large,
 		"share": share,
 		"state": l.term,

@@ -55,10 +55,12 @@ func resolve(t *testing.T, page, link string) string {
 func TestSite(t *testing.T) {
 	t.Parallel()
 	s := clitest.Traded(t)
-	// 2024 has an obligation, and nothing is surrendered for it yet.
+	// 2024 has an obligation, with an early surrender.
 	s.Does("timekeeper", "clock", "set", "2025-03-03T09:00:00+08:00")
 	s.Does("verifier", "verification", "record", "--entity", "entity-1", "--year", "2024", "--tonnes", "70", "--report", clitest.TextFile(t, "r"))
 	s.Does("region", "obligation", "set", "--entity", "entity-1", "--year", "2024", "--tonnes", "70")
+	s.Does("entity-1", "surrender", "--instrument", "CEA22", "--tonnes", "9", "--year", "2024", "--application", "S-2")
+	s.Does("region", "application", "decide", "entity-1/S-2", "--approve")
 	direct, err := url.Parse(site(t, s))
 	if err != nil {
 		t.Fatal(err)
@@ -133,7 +135,9 @@ func TestSite(t *testing.T) {
 	})
 	t.Run("pages", func(t *testing.T) {
 		for path, want := range map[string]string{
-			"en/":                     `Practice network.|<text class="axis date"|2024-01-02</text>`,
+			"en/":                     `Practice network.|<text class="axis date"|2024-01-02</text>|This site publishes`,
+			"en/compliance/region":    "Compliance for 2023",
+			"en/emissions":            "<b>2023</b>",
 			"en/compliance":           "<h1>Compliance for 2023</h1>",
 			"en/compliance?year=2024": "<h1>Compliance for 2024</h1>",
 			"en/compliance?year=%zz":  "This address is not valid",
@@ -144,6 +148,20 @@ func TestSite(t *testing.T) {
 					t.Errorf("/%s lacks %q", path, part)
 				}
 			}
+		}
+	})
+	t.Run("only the demo explains its buttons", func(t *testing.T) {
+		if _, page := visit(t, root+"en/"); strings.Contains(page, "Cut power") {
+			t.Errorf("the first page mentions the demo's buttons:\n%s", page)
+		}
+	})
+	t.Run("compliance follows the deadlines, but avoids an empty map", func(t *testing.T) {
+		s.Does("verifier", "verification", "record", "--entity", "entity-1", "--year", "2025", "--tonnes", "9",
+			"--report", clitest.TextFile(t, "r"))
+		s.Does("region", "obligation", "set", "--entity", "entity-1", "--year", "2025", "--tonnes", "9")
+		for _, day := range []string{"2025-12-01", "2026-12-01"} {
+			s.Does("timekeeper", "clock", "set", day+"T09:00:00+08:00")
+			pageShows(t, site(t, s)+"/en/compliance", "Compliance for 2024")
 		}
 	})
 	t.Run("stale data", func(t *testing.T) {

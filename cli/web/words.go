@@ -1,6 +1,7 @@
 package web
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -72,6 +73,12 @@ func (l language) province(name string) string {
 	}
 	return name
 }
+
+// chineseCities has the Chinese names of the demo's sites.
+var chineseCities = map[string]string{"Wuhan": "武汉", "Shanghai": "上海", "Beijing": "北京"}
+
+// city translates the name of a site, if it is one of the demo's.
+func (l language) city(name string) string { return l.T(cmp.Or(chineseCities[name], name), name) }
 
 // figure is a number that is read at a glance, with its unit.
 type figure struct{ Value, Unit string }

@@ -189,10 +189,24 @@ func TestDemoDesks(t *testing.T) {
 	}
 	public.load(http.MethodGet, v.find(`(?s)href="(http[^"]+/en/companies/practice-short)".*class="qr"`)[1], "", "")
 	public.find(`(?s)East Lake Power.*85,000`)
+	public.load(http.MethodGet, "/en/compliance", "", "")
+	public.find(`(?s)<h1>Compliance for 2030.*of 48<`)
+	public.load(http.MethodGet, "/?year=2031", "", "")
+	public.find(`(?s)<b>武汉</b>.*<b>上海</b>.*<b>北京</b>.*本站公布.*“切断电源”`)
+	public.load(http.MethodGet, "/en/", "", "")
+	public.find(`(?s)<b>Wuhan</b>.*This site publishes.*Cut power`)
 	public.follow("Desks")
 	public.find("Choose a desk")
 	v.follow("Trade")
 	v.find(`(?s)>Open <small>.*For sale`)
+
+	for _, role := range []string{"The registry", "An auditor"} {
+		sit(role)
+		v.find("of 48 companies")
+	}
+	sit("A trader")
+	v.follow("Start the task")
+	v.find(`(?s)For sale.*Wanted.*Daily prices`)
 
 	finishDemoTasks(t, v.client, lobby)
 

@@ -110,6 +110,29 @@ func TestHomeOfEveryRoleHasFigures(t *testing.T) {
 	}
 }
 
+func TestSummariesOpenOnTheYearThatIsDue(t *testing.T) {
+	t.Parallel()
+	n := shortFirm(t)
+	n.run("verifier verification record --entity entity-1 --year 2024 --tonnes 70 --report "+zeroHash,
+		"region obligation set --entity entity-1 --year 2024 --tonnes 70")
+	var supervisors []*person
+	for name := range strings.FieldsSeq("registry auditor ministry region") {
+		supervisors = append(supervisors, n.person(name))
+	}
+	allSee := func(year string) {
+		t.Helper()
+		for _, p := range supervisors {
+			contains(t, p.get("en/").text(), "Fulfilled for "+year)
+			contains(t, p.get("en/firms").text(), "Fulfilled for "+year)
+			contains(t, p.get("en/firms/entity-1").text(), "Compliance for "+year)
+		}
+	}
+	allSee("2023")
+	contains(t, supervisors[0].get("en/firms?year=2024").text(), "Fulfilled for 2024")
+	n.run("timekeeper clock set 2025-03-03T09:00:00+08:00")
+	allSee("2024")
+}
+
 func TestHomeMenuCountsRequests(t *testing.T) {
 	t.Parallel()
 	o := newOffice(newNetwork(t, ""))

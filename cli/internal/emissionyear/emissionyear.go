@@ -1,5 +1,5 @@
 // Package emissionyear repeats the ledger's computation of a company's data year, so that people see a result before
-// they sign it. The commands and the desk share it.
+// they sign it, and chooses the year on which summaries open. The commands, the desk and the site share it.
 package emissionyear
 
 import (

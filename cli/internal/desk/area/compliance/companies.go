@@ -9,6 +9,7 @@ import (
 	"carbonledger/cli/internal/desk/core"
 	"carbonledger/cli/internal/desk/domain"
 	"carbonledger/cli/internal/desk/page"
+	"carbonledger/cli/internal/emissionyear"
 	"carbonledger/cli/internal/term"
 	"carbonledger/node/api"
 	"carbonledger/tx"
@@ -80,11 +81,12 @@ func riskFigures(v *core.Visit, year tx.Year, s riskSummary) page.Figures {
 
 func addCompaniesAtRisk(v *core.Visit, a *core.Agenda) {
 	first := len(a.Todo) // earlier years are due earlier
+	summaries := map[tx.Year]riskSummary{}
 	for _, year := range obligationYears(v) {
 		risks := listRisks(v, api.ListRisksRequest{Year: year, Region: v.Self.Id})
 		s, held := summarize(risks), awaitingRelease(v, v.Self.Id, year, risks)
-		if len(a.Figures) == 0 && s.companies > 0 {
-			a.Figures = riskFigures(v, year, s)
+		if s.companies > 0 {
+			summaries[year] = s
 		}
 		if open := s.open() - len(held); open > 0 {
 			a.Todo = slices.Insert(a.Todo, first, v.Task(v.T("督促%v年度清缴", "Follow up the surrenders for %v", year),
@@ -94,13 +96,23 @@ func addCompaniesAtRisk(v *core.Visit, a *core.Agenda) {
 				domain.Deadline(domain.Parameters(v), year)))
 		}
 	}
+	if len(a.Figures) == 0 && len(summaries) > 0 {
+		year := currentYear(v, slices.Collect(maps.Keys(summaries)))
+		a.Figures = riskFigures(v, year, summaries[year])
+	}
 }
 
-// addNationalFigures shows how far all companies are with the latest year's obligations.
+// currentYear returns the one of some years on which a summary opens, or 0 if there are none.
+func currentYear(v *core.Visit, years []tx.Year) tx.Year {
+	return emissionyear.Current(years, v.Head.Day, domain.ParameterValues(v))
+}
+
+// addNationalFigures shows how far all companies are with the current year's obligations.
 func addNationalFigures(v *core.Visit, a *core.Agenda) {
-	if years := obligationYears(v); len(years) > 0 {
-		s := summarize(listRisks(v, api.ListRisksRequest{Year: years[0]}))
-		a.Figures = append(a.Figures, riskFigures(v, years[0], s)...)
+	year := currentYear(v, obligationYears(v))
+	if year != 0 {
+		s := summarize(listRisks(v, api.ListRisksRequest{Year: year}))
+		a.Figures = append(a.Figures, riskFigures(v, year, s)...)
 	}
 	if capped := domain.CappedVintages(v); len(capped) > 0 {
 		l := slices.MaxFunc(capped, func(a, b tx.Listing) int { return cmp.Compare(a.Vintage, b.Vintage) })
@@ -113,7 +125,7 @@ func addNationalFigures(v *core.Visit, a *core.Agenda) {
 // showCompanies lists a year's obligations. A national reader starts from the provinces.
 func showCompanies(v *core.Visit) *page.Page {
 	years := obligationYears(v)
-	year := v.ChosenYear(append(years, v.Head.Day.Year())[0])
+	year := v.ChosenYear(cmp.Or(currentYear(v, years), v.Head.Day.Year()))
 	province, view := cmp.Or(domain.OwnProvince(v), v.In.Values.Get("province")), v.In.Values.Get("view")
 	byProvince := province == "" && view != "companies" && v.In.Values.Get(core.DownloadKey) != "firms"
 	risks := listRisks(v, api.ListRisksRequest{Year: year, Region: province})

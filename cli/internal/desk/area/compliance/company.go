@@ -28,10 +28,11 @@ func showCompany(v *core.Visit) *page.Page {
 	if a.Role == tx.KeyEmittingEntity {
 		obligations = listObligations(v, a)
 	}
-	if len(obligations) > 0 {
-		year = obligations[0].Year
+	var years []tx.Year
+	for _, o := range obligations {
+		years = append(years, o.Year)
 	}
-	year = v.ChosenYear(year)
+	year = v.ChosenYear(cmp.Or(currentYear(v, years), year))
 	risk, due := riskOf(v, a, year)
 	if v.In.Values.Has("letter") {
 		if risk == nil || !v.Is(domain.Supervisors...) {
