@@ -70,6 +70,19 @@ func TestMarketTotalEqualsTheLedgers(t *testing.T) {
 	contains(t, buyer.get("en/market").text(), "Daily prices", "There are no orders")
 }
 
+func TestNewVintageShowsTheCompositePrice(t *testing.T) {
+	t.Parallel()
+	n := bothMarkets(t)
+	n.run("entity-2 order place CEA23 sell 100 --price 79.00", "entity-1 order take CEA23 buy 100 --up-to 79.00",
+		"timekeeper clock set 2024-01-03T15:30:00+08:00")
+	n.submit("registry", "registry registry-2 ministry ministry-2",
+		&tx.CreateInstrument{Instrument: "CEA24", Vintage: 2024, Price: 8000, From: 20240104})
+	n.run("timekeeper clock set 2024-01-04T08:00:00+08:00")
+	buyer := n.person("entity-1")
+	contains(t, buyer.get("en/market?instrument=CEA24").text(), "Composite price")
+	buyer.get("en/market?instrument=CEA23").mustNotSay(t, "Composite price")
+}
+
 func TestMarketTradesCCER(t *testing.T) {
 	longtest.Slow(t)
 	t.Parallel()

@@ -61,9 +61,9 @@ func showMarket(v *core.Visit) *page.Page {
 	}
 	switch {
 	case !matched && v.Is(exchanges...):
-		p.Add(append(oversight(v, l.Instrument), priceCharts(v, dailyPrices(v, l)))...)
+		p.Add(append(oversight(v, l.Instrument), priceCharts(v, dailyPrices(v, l)...))...)
 	case !matched:
-		p.Add(append(ownOrders(v, domain.OpenOrders(v)), todaysTrades(v), priceCharts(v, dailyPrices(v, l)))...)
+		p.Add(append(ownOrders(v, domain.OpenOrders(v)), todaysTrades(v), priceCharts(v, dailyPrices(v, l)...))...)
 	case v.Is(exchanges...):
 		p.Add(newTicket(v, parameters, l).marketPanels(nil))
 		p.Add(oversight(v, l.Instrument)...)
@@ -89,7 +89,8 @@ func (t *ticket) marketPanels(own []tx.OrderRecord, traders ...page.Panel) page.
 	v, l := t.v, t.listing
 	first := page.Panels{panel("figures", "", live("figures", t.figures())),
 		panel("book", "", live("book", orderBook(v, &t.board, own)))}
-	return append(append(first, traders...), panel("chart", "", priceCharts(v, dailyPrices(v, l), todaysPrices(v, l))),
+	charts := append(dailyPrices(v, l), todaysPrices(v, l))
+	return append(append(first, traders...), panel("chart", "", priceCharts(v, charts...)),
 		panel("tape", v.T("市场成交", "The market's trades"), live("tape", latestTrades(v, l.Instrument))))
 }
 
@@ -251,11 +252,15 @@ func todaysPrices(v *core.Visit, l listing) candles.Chart {
 
 const priceChartDays = 90
 
-// dailyPrices has the closed days. One without listed trades has only a close, and a batch only its average price.
-func dailyPrices(v *core.Visit, l listing) candles.Chart {
+// newVintageDays is the number of closed days from which a vintage's own chart is shown without the composite's.
+const newVintageDays = 5
+
+// dailyPrices charts the closed days. One without listed trades has only a close, and a batch only its average price.
+// For a new vintage, the composite price comes first.
+func dailyPrices(v *core.Visit, l listing) []candles.Chart {
 	c, from := candles.Chart{Title: v.T("每日价格（元/吨）", "Daily prices (yuan/t)")}, v.DaysAgo(priceChartDays)
-	add := func(day tx.Day, q tx.Quote) {
-		c.Periods = append(c.Periods, candles.Period{Label: day.String()[len("2006-"):], Close: q.Close, Tonnes: q.ListedTonnes,
+	add := func(to *candles.Chart, day tx.Day, q tx.Quote) {
+		to.Periods = append(to.Periods, candles.Period{Label: day.String()[len("2006-"):], Close: q.Close, Tonnes: q.ListedTonnes,
 			Open: cmp.Or(q.Open, q.Close), High: max(q.High, q.Close), Low: min(cmp.Or(q.Low, q.Close), q.Close)})
 	}
 	if l.ccer {
@@ -264,19 +269,26 @@ func dailyPrices(v *core.Visit, l listing) candles.Chart {
 		bulletins := core.List(v, domain.CCERData(v).ListCCERBulletins, in, (*ccerdata.ListCCERBulletinsResponse).GetBulletins)
 		for _, b := range bulletins {
 			if tonnes := tx.Fen(b.ListedTonnes); b.Batch == l.Instrument && tonnes > 0 && b.Day != v.Head.OpenDay {
-				add(b.Day, tx.Quote{Close: (b.ListedAmount + tonnes/2) / tonnes, ListedTonnes: b.ListedTonnes})
+				add(&c, b.Day, tx.Quote{Close: (b.ListedAmount + tonnes/2) / tonnes, ListedTonnes: b.ListedTonnes})
 			}
 		}
-		return c
+		return []candles.Chart{c}
 	}
+	composite := candles.Chart{Title: v.T("市场综合价格（元/吨）", "Composite price (yuan/t)")}
 	for _, b := range core.List(v, v.Client.ListBulletins, &api.ListBulletinsRequest{From: from, To: v.Head.Day},
 		(*api.ListBulletinsResponse).GetBulletins) {
 		q := core.Find(b.Instruments, func(q tx.Quote) bool { return q.Instrument == l.Instrument })
 		if b.Closed && q.Close > 0 {
-			add(b.Day, q)
+			add(&c, b.Day, q)
+		}
+		if b.Closed && b.Composite.Close > 0 {
+			add(&composite, b.Day, b.Composite)
 		}
 	}
-	return c
+	if len(c.Periods) < min(newVintageDays, len(composite.Periods)) {
+		return []candles.Chart{composite, c}
+	}
+	return []candles.Chart{c}
 }
 
 // removedOrders returns the recent events in which the exchange or the ledger removed the party's orders.
