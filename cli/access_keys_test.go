@@ -91,7 +91,7 @@ func TestKeysProve(t *testing.T) {
 func TestKeysRefuses(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "k")
 	clitest.MustFail(t, exit.BadUsage, "needs a command", "keys")
-	clitest.MustFail(t, exit.BadUsage, "accepts 1 arg", "keys", "new")
+	clitest.MustFail(t, exit.BadUsage, "needs the argument FILE", "keys", "new")
 	clitest.MustFail(t, exit.BadUsage, "--scheme", "keys", "new", file, "--scheme", "rsa")
 	clitest.MustFail(t, exit.BadUsage, "there is no terminal", "keys", "new", file)
 	clitest.MustFail(t, exit.Failed, "use 1 to 22", "keys", "new", file, "--passphrase-file", clitest.TextFile(t, "a long passphrase"), "--work-factor", "40")

@@ -53,15 +53,19 @@ func run(args []string, in io.Reader, out, errOut io.Writer) int {
 	context.AfterFunc(ctx, cancel)
 	ctx, stopSigners := access.WithSigners(ctx)
 	defer stopSigners()
+	if len(args) > 0 && args[0] == "--version" { // not declared, because CARBONLEDGER_VERSION would then set it
+		args = append([]string{"version"}, args[1:]...)
+	}
 	started := false
 	root := rootFor(args, &started)
+	checkHelpTopics(root)
 	root.SetArgs(args)
 	root.SetIn(in)
 	show := &terminal.Writer{To: out}
 	root.SetOut(show)
 	root.SetErr(errOut)
 	defer access.FlushService(root)
-	err := root.ExecuteContext(ctx)
+	cmd, err := root.ExecuteContextC(ctx)
 	errOut = root.ErrOrStderr() // a service has replaced it with one that cannot block
 	if unsaid := show.End(); err == nil {
 		err = unsaid
@@ -73,12 +77,13 @@ func run(args []string, in io.Reader, out, errOut io.Writer) int {
 	if !started && code == exit.Failed {
 		// Cobra itself refused the command line.
 		code = exit.BadUsage
+		err = explainUsage(cmd, err)
 	}
 	fmt.Fprintf(errOut, "carbonledger: %s\n", exit.Message(err))
 	fmt.Fprint(errOut, terminal.Visible(outcome.Sentences(err)))
 	reportPanic(err, errOut)
 	if code == exit.BadUsage {
-		fmt.Fprintln(errOut, "See \"carbonledger help\" or the command's --help.")
+		printHelpHint(errOut, cmd)
 	}
 	return code
 }
@@ -112,6 +117,13 @@ func newRoot(only string, started *bool) *cobra.Command {
 		Short: "A replicated ledger for a national carbon market",
 		Long: `carbonledger is a replicated ledger for a national carbon market. This one program runs
 validators, signs and submits transactions, queries the ledger and audits its history.
+
+Start with:
+  carbonledger demo                        Anyone: watch two market years, a lost site and an audit
+  carbonledger practice start quickstart   Anyone: get a network with companies, to try commands on
+  carbonledger desk                        Institutions and companies: do your daily work in a browser
+  carbonledger init --help                 Operators: found a network; then use "node" and "status"
+  carbonledger audit --help                Auditors: verify and re-execute the whole history
 
 Exit codes: 0 success; 1 failed with no effect; 2 usage error; 3 rejected by the ledger;
 4 outcome unknown (the message says how to find out).`,
@@ -168,7 +180,7 @@ Exit codes: 0 success; 1 failed with no effect; 2 usage error; 3 rejected by the
 		newConfigCommand(c), newVersionCommand(g),
 	)
 	addHelp(root)
-	root.SetFlagErrorFunc(func(_ *cobra.Command, err error) error { return exit.Usage(err) })
+	root.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error { return exit.Usage(flagError(cmd, err)) })
 	addRetired(root, wanted)
 	noteStart(root, started)
 	return root
@@ -193,9 +205,9 @@ func noteStart(cmd *cobra.Command, started *bool) {
 		cmd.RunE = func(cmd *cobra.Command, args []string) error {
 			*started = true
 			if len(args) > 0 {
-				return exit.Usage(fmt.Errorf("%s has no command %q", cmd.CommandPath(), args[0]))
+				return exit.Usage(unknownCommand(cmd, args[0]))
 			}
-			return exit.Usage(fmt.Errorf("%s needs a command; see --help", cmd.CommandPath()))
+			return exit.Usage(fmt.Errorf("%s needs a command%s", commandName(cmd), shortList(cmd)))
 		}
 	}
 	for _, c := range cmd.Commands() {

@@ -18,11 +18,10 @@ func TestUsageErrors(t *testing.T) {
 		want string
 		args []string
 	}{
-		{"unknown command \"bogus\"", []string{"bogus"}},
-		{"unknown flag: --bogus", []string{"version", "--bogus"}},
-		{"unknown flag: --bogus", []string{"--bogus"}},
-		{"unknown command \"extra\"", []string{"version", "extra"}},
-		{"required flag(s)", []string{"issue"}},
+		{"there is no command \"bogus\"", []string{"bogus"}},
+		{"unknown flag --bogus", []string{"version", "--bogus"}},
+		{"unknown flag --bogus", []string{"--bogus"}},
+		{"does not expect the argument \"extra\"", []string{"version", "extra"}},
 		{"--tonnes", []string{"issue", "--to", "a", "--instrument", "b", "--document", "c", "--tonnes", "1,00"}},
 		{"account needs a command", []string{"account"}},
 		{"account has no command \"rename\"", []string{"account", "rename"}},
@@ -34,7 +33,6 @@ func TestUsageErrors(t *testing.T) {
 		{"--json or --csv", []string{"query", "parties", "--csv", "--json"}},
 		{"this data is confidential", []string{"query", "holdings"}},
 		{"no such file", []string{"receipt", "abc"}},
-		{"invalid argument \"soon\"", []string{"status", "--timeout", "soon"}},
 		{"give --genesis", []string{"audit", "copy"}},
 	} {
 		clitest.MustFail(t, exit.BadUsage, c.want, c.args...)

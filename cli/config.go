@@ -111,7 +111,7 @@ func (c *configuration) load(cmd *cobra.Command) error {
 		}
 		if value, ok := os.LookupEnv(variable(f.Name)); ok {
 			if err := cmd.Flags().Set(f.Name, value); err != nil {
-				problems = append(problems, fmt.Errorf("environment variable %s: %w", variable(f.Name), err))
+				problems = append(problems, fmt.Errorf("environment variable %s: %w", variable(f.Name), valueError(err)))
 			}
 			c.sources[f.Name] = fromEnvironment
 		} else if s, ok := file.find(f.Name); ok {
@@ -155,7 +155,7 @@ func (s *setting) apply(flags *pflag.FlagSet) error {
 	}
 	for _, value := range s.values {
 		if err := flags.Set(s.name, value); err != nil {
-			return err
+			return valueError(err)
 		}
 	}
 	return nil

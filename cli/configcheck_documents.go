@@ -27,7 +27,7 @@ func (c *configuration) checkDocuments() (*pflag.FlagSet, error) {
 		func() error { return serve.PreRunE(serve, nil) },
 	} {
 		if err := step(); err != nil {
-			return nil, exit.Usage(fmt.Errorf("configuration of the document service: %w", err))
+			return nil, exit.Usage(fmt.Errorf("configuration of the document service: %w", explainUsage(serve, err)))
 		}
 	}
 	return serve.Flags(), nil

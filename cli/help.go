@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 
+	"carbonledger/cli/exit"
 	"carbonledger/cli/operation"
 	"carbonledger/cli/terminal"
 
@@ -41,11 +42,18 @@ func addHelp(root *cobra.Command) {
 	root.SetHelpFunc(func(cmd *cobra.Command, _ []string) {
 		out := cmd.OutOrStdout()
 		fmt.Fprintln(out, strings.TrimSpace(cmp.Or(cmd.Long, cmd.Short)))
+		if !cmd.HasParent() && cmd.CalledAs() != "" && !cmd.Flags().Changed("help") { // the program's name alone
+			fmt.Fprint(out, "\nUsage:\n  carbonledger COMMAND\n\nRun \"carbonledger --help\" for all commands.\n")
+			return
+		}
 		if who := audience(cmd); who != "" && cmd.Long != "" {
 			fmt.Fprintf(out, "\nWho may use it: %s.\n", who)
 		}
 		if cmd.Runnable() || cmd.HasSubCommands() {
 			fmt.Fprint(out, "\n", usage(cmd, terminal.Of(out) != nil))
+		}
+		if args := cmd.Flags().Args(); len(args) > 0 && cmd.Annotations[groupOnly] != "" {
+			cmd.PrintErrln("carbonledger:", exit.FirstLine(unknownCommand(cmd, args[0])))
 		}
 	})
 	root.AddCommand(&cobra.Command{Use: "roles", Short: "Who may use a command", Long: rolesHelp}, &cobra.Command{

@@ -110,3 +110,32 @@ func TestHelpExamplesUseThePackageLayout(t *testing.T) {
 		}
 	}
 }
+
+func TestHelpDescribesOneProtocolVersion(t *testing.T) {
+	version := regexp.MustCompile(`(?i)\bversion\s+\d`)
+	const forOlderNetworks = "extracts-for-old-clients"
+	for _, cmd := range listedCommands() {
+		text := cmd.Short + "\n" + cmd.Long
+		cmd.LocalFlags().VisitAll(func(f *pflag.Flag) {
+			if f.Name != forOlderNetworks {
+				text += "\n" + f.Usage
+			}
+		})
+		if found := version.FindString(text); found != "" {
+			t.Errorf("%s names %q: describe the newest version, and move differences to docs/versions", cmd.CommandPath(), found)
+		}
+	}
+}
+
+func TestHelpLeadsWithEachUsersFirstCommands(t *testing.T) {
+	lead, _, _ := strings.Cut(clitest.MustRun(t, "--help"), "Usage:")
+	commands := listedCommands()
+	for _, path := range []string{"demo", "practice start", "desk", "init", "audit"} {
+		if commands[path] == nil || !strings.Contains(lead, " "+path) {
+			t.Errorf("the help does not begin with %q:\n%s", path, lead)
+		}
+	}
+	if bare := clitest.MustRun(t); !strings.HasPrefix(bare, lead) || strings.Count(bare, "\n") > 24 {
+		t.Errorf("the program alone prints more than a screen, or not its first commands:\n%s", bare)
+	}
+}

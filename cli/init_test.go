@@ -241,8 +241,8 @@ func TestInitAllConfiguresTheDocumentService(t *testing.T) {
 
 func TestInitAllRefuses(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "net")
-	clitest.MustFail(t, exit.BadUsage, "needs a command", "init")
-	clitest.MustFail(t, exit.BadUsage, "unknown command", "init", "everything")
+	clitest.MustFail(t, exit.BadUsage, "needs --all N or a command", "init")
+	clitest.MustFail(t, exit.BadUsage, "has no command", "init", "everything")
 	clitest.MustFail(t, exit.BadUsage, "needs --dir", "init", "--all", "3")
 	clitest.MustFail(t, exit.BadUsage, "use 1 to 99", "init", "--all", "-1", "--dir", dir)
 	clitest.MustFail(t, exit.BadUsage, "use 1 to 99", "init", "--all", "1000", "--dir", dir)
@@ -250,7 +250,7 @@ func TestInitAllRefuses(t *testing.T) {
 	clitest.MustFail(t, exit.BadUsage, "--sites", "init", "--all", "1", "--dir", dir, "--sites", "wu han")
 	clitest.MustFail(t, exit.BadUsage, "--base-port", "init", "--all", "3", "--dir", dir, "--base-port", "65534")
 	clitest.MustFail(t, exit.BadUsage, "--clock", "init", "--all", "3", "--dir", dir, "--clock", "sun")
-	clitest.MustFail(t, exit.BadUsage, "invalid argument", "init", "--all", "three", "--dir", dir)
+	clitest.MustFail(t, exit.BadUsage, "must be an integer", "init", "--all", "three", "--dir", dir)
 	if _, err := os.Stat(dir); !os.IsNotExist(err) {
 		t.Errorf("a refusal made the directory: %v", err)
 	}

@@ -102,6 +102,10 @@ func TestSealedBidIsBookedOnce(t *testing.T) {
 	a.equal(strings.Contains(orders(), "74.13"), false)
 	a.do(bidder, sealedBid+" --yes --open --pending", a.pending)
 	a.contains(orders(), "74.13")
+	a.contains(orders(), `"END_CAUSE_UNSPECIFIED"`)
+	a.contains(orders(), `"scheme0:"`)
+	text := clitest.MustRun(t, append(a.line(bidder, "query orders"), "--json=false")...)
+	a.equal(strings.Contains(text, "UNSPECIFIED") || strings.Contains(text, "scheme0"), false)
 }
 
 func TestSealedBidAfterItsSlot(t *testing.T) {

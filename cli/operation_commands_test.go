@@ -3,6 +3,7 @@ package cli_test
 import (
 	"crypto/sha256"
 	"encoding/hex"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -133,5 +134,16 @@ func TestVerbsOfTheRegisterRefuse(t *testing.T) {
 		"freeze F --holder plant --instrument CEA22":                                         "required",
 	} {
 		clitest.MustFail(t, exit.BadUsage, want, o.As("registry", strings.Fields(args)...)...)
+	}
+}
+
+func TestIssueToAProvinceNamesTheRelease(t *testing.T) {
+	t.Parallel()
+	s := clitest.NewSolo(t)
+	r := clitest.Run(s.As("registry", "issue", "--stage", "final", "--to", "region", "--beneficiary", "entity-1",
+		"--instrument", "CEA23", "--tonnes", "5", "--document", "D", "--table", strings.Repeat("ab", 32),
+		"--yes", "--out", filepath.Join(t.TempDir(), "issue.tx"))...)
+	if r.Code != exit.Done || !strings.Contains(r.Err, "transfer-by-law --kind release") || strings.Contains(r.Err, "expires") {
+		t.Errorf("%+v", r)
 	}
 }

@@ -248,7 +248,7 @@ func TestSubmitRefuses(t *testing.T) {
 	clitest.MustFail(t, exit.Failed, "is damaged", "submit", good, "--api", s.Address, "--journal", clitest.TextFile(t, "hello\n"))
 	clitest.MustFail(t, exit.Failed, "use the network's own document", "submit", good, "--api", s.Address, "--genesis", other.Genesis)
 	clitest.MustFail(t, exit.Failed, "connection refused", "submit", good, "--api", "127.0.0.1:1", "--timeout", "1s")
-	clitest.MustFail(t, exit.BadUsage, "requires at least 1 arg", "submit")
+	clitest.MustFail(t, exit.BadUsage, "needs the argument FILE", "submit")
 	if h := s.Ledger.Head().Height; h != 0 {
 		t.Errorf("refusals moved the ledger to height %d", h)
 	}

@@ -108,6 +108,10 @@ func TestListedTrading(t *testing.T) {
 	m.shows("", "candles CEA23 --every 1h", `"tonnes":6000`, `"total":1`)
 	m.shows("exchange", "alerts", `"kind":"away"`, "price 84.00 after 79.00")
 	m.shows("region", "alerts", `"kind":"away"`)
+	for _, list := range []string{"alerts", "tape"} {
+		text := clitest.MustRun(t, m.As("exchange", "query", list, "--json=false")...)
+		m.contains(list, text, []string{"of 2024-01-02; give DAY for another day"})
+	}
 	for _, party := range []string{"entity-1", "bank", "registry"} {
 		clitest.MustFail(t, exit.Failed, "ListAlerts", m.As(party, "query", "alerts")...)
 	}

@@ -58,7 +58,9 @@ func newFinding(report *audit.Report, err error, began time.Time, took time.Dura
 	var unsaved *audit.KeepError
 	switch {
 	case err == nil:
-	case errors.As(err, &f.difference):
+	case errors.As(err, &f.difference) && f.difference.Damaged:
+		f.Failed = fmt.Errorf("audit: stopped at %w", err)
+	case f.difference != nil:
 		f.Failed = fmt.Errorf("audit: the history is wrong at %w", err)
 	case errors.Is(err, audit.ErrNotCounted), errors.Is(err, audit.ErrBehind):
 		f.Failed = err

@@ -12,10 +12,20 @@ import (
 // grpcPrefix is what gRPC puts before a node's own words.
 var grpcPrefix = regexp.MustCompile(`rpc error: code = \w+ desc = `)
 
+// These match gRPC's words for a node that cannot be reached, and for a port that speaks another protocol.
+var (
+	dialFailure = regexp.MustCompile(`connection error: desc = "transport: Error while dialing: (?:[^"]*: )?([^":]*)"`)
+	otherServer = regexp.MustCompile(`connection error: desc = "error reading server preface: http2: [^"]*"|` +
+		`unexpected HTTP status code received from server: [1-4]\d\d [^"]*"[^"]*"( data: "(\\.|[^"\\])*"?)?`)
+)
+
 // Message is the error for people: errors that were joined stand in one line, and the
 // same one only once, and what does not show is escaped.
 func Message(err error) string {
-	return terminal.Visible(strings.TrimRight(grpcPrefix.ReplaceAllString(oneLine(err), ""), "\n"))
+	text := grpcPrefix.ReplaceAllString(oneLine(err), "")
+	text = dialFailure.ReplaceAllString(text, "not reachable: $1: check that it runs, and the address in --api")
+	text = otherServer.ReplaceAllString(text, "this port does not speak gRPC: --api takes the gRPC HOST:PORT, not the HTTP port")
+	return terminal.Visible(strings.TrimRight(text, "\n"))
 }
 
 // oneLine is an error's text with each errors.Join within it on one line. Lines that an

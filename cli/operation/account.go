@@ -8,7 +8,6 @@ import (
 	"carbonledger/cli/exit"
 	"carbonledger/cli/internal/attachment"
 	"carbonledger/cli/internal/parse"
-	"carbonledger/genesis"
 	"carbonledger/internal/sector"
 	"carbonledger/tx"
 
@@ -43,7 +42,7 @@ var sectorChoices = sector.Choices(sector.All())
 // addProofFlags registers the proof on which an account is opened.
 func addProofFlags(cmd *cobra.Command, o *tx.OpenAccount) {
 	f := cmd.Flags()
-	f.StringVar(&o.Document, "document", "", "document number of the opening, at most 64 characters (protocol version 4)")
+	f.StringVar(&o.Document, "document", "", "document number of the opening, at most 64 characters")
 	f.Var(attachment.Flag(&o.Files), "file", "a proof, such as the business licence; repeat it for up to 10; needs --document")
 	cmd.PreRunE = func(*cobra.Command, []string) error {
 		switch {
@@ -61,8 +60,8 @@ func addAccountFlags(cmd *cobra.Command, o *tx.OpenAccount) func(args []string) 
 	var role, sector string
 	var proven []string
 	f := cmd.Flags()
-	f.StringVar(&role, "role", "", "region, city, registry, exchange, bank, entity, auditor, ccer-registry, ccer-exchange, ccer-participant, "+
-		"verifier, court, regulator, certificate-centre or other")
+	f.StringVar(&role, "role", "", "province, city, registry, exchange, bank, company, auditor, ccer-registry, "+
+		"ccer-exchange, ccer-participant, verification-body, court, regulator, certificate-centre or other")
 	f.StringVar(&o.Name, "name", "", "name of the party")
 	f.StringVar(&o.Region, "region", "", "id or name of the province, for companies and city departments")
 	f.StringVar(&o.USCC, "uscc", "", "unified social credit code, for companies and others")
@@ -70,7 +69,7 @@ func addAccountFlags(cmd *cobra.Command, o *tx.OpenAccount) func(args []string) 
 	f.StringArrayVar(&proven, "proven", nil, provenUsage)
 	return func(args []string) (op tx.Operation, err error) {
 		o.Id = args[0]
-		if o.Role, err = genesis.ParseRole(role); err != nil {
+		if o.Role, err = parse.Role(role); err != nil {
 			return op, fmt.Errorf("--role %w", err)
 		}
 		if o.Sector, o.MoreSectors, err = parse.Sectors(sector); err != nil {
@@ -92,8 +91,8 @@ func newAccountChangeCommand(g *access.Flags) *cobra.Command {
 		Short: "Change your contact details, or as the registry any account's details (any party)",
 		Long: `Change a party's account details; what is not given stays as it is. A party changes its
 own contact, and the registry changes everything else on the basis of a document.
-Both provinces cosign a move between them. From protocol version 2 on, the company's province
-also cosigns a change of sectors, and each institution signs with two persons.`,
+Both provinces cosign a move between them. The company's province also cosigns a change of sectors,
+and each institution signs with two persons.`,
 		Example: "  carbonledger account change plant --name 'Hubei Power Plant II' --document HB-2024-31 --cosign registry-2.key" + AsRegistry +
 			"\n  carbonledger account change plant --contact 'Li Wei, +86 27 0000 0000'" + asParty("plant"),
 		Args: cobra.ExactArgs(1),

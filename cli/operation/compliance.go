@@ -23,10 +23,11 @@ in their inboxes (--send-to) or with --cosign. A document can be used once per
 holder and instrument.
 
 A final stage of 0 t with a --reason takes back the pre-allocation of a company that has no
-result, also of an enrolled one (protocol version 4). The company owes what it no longer has.
+result, also of an enrolled one. The company owes what it no longer has.
 
 Without --tonnes, all rows of --table are issued. --to then names the province, if it receives
-the allowances on behalf of its companies.`,
+the allowances on behalf of its companies. A company holds those only after
+"transfer-by-law --kind release".`,
 		Example: "  carbonledger issue --stage final --to plant --instrument CEA23 --tonnes 80_000 --document HB-2024-017 --table table.xlsx --cosign registry-2.key --cosign hubei.key" + AsRegistry +
 			"\n  carbonledger issue --stage final --instrument CEA23 --document HB-2024-017 --table table.xlsx --out issue.tx" + AsRegistry,
 	}
@@ -37,8 +38,14 @@ the allowances on behalf of its companies.`,
 	f.StringVar(&o.Instrument, "instrument", "", "vintage, such as CEA23")
 	f.Var(amount.SignedTonnesFlag(&o.Tonnes), "tonnes", "whole tonnes; an adjustment may be negative: --tonnes=-200")
 	f.StringVar(&o.Document, "document", "", "number of the document that determined the allocation")
-	f.StringVar(&o.Reason, "reason", "", "why an adjustment (protocol version 3) or a final stage of 0 t (version 4) is needed")
+	f.StringVar(&o.Reason, "reason", "", "why an adjustment or a final stage of 0 t is needed")
 	f.StringVar(&table, "table", "", "the allocation table: without --tonnes, the `FILE` whose rows are issued; otherwise a file or its SHA-256, for the record")
+	cmd.PreRunE = func(cmd *cobra.Command, _ []string) error {
+		if o.Beneficiary != "" && o.Tonnes > 0 || o.To != "" && tableKind(cmd) != nil {
+			printNotes(cmd, []string{`the province holds these allowances until "transfer-by-law --kind release"`})
+		}
+		return nil
+	}
 	return verb(g, cmd, []string{"stage", "to", "instrument", "tonnes", "document", "table"}, func([]string) (op tx.Operation, err error) {
 		if o.Stage, err = choice.Stages.Parse("stage", stage); err != nil {
 			return op, err

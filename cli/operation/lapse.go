@@ -18,7 +18,7 @@ const lapseFlag = "lapses-at"
 
 func addLapseFlag(cmd *cobra.Command) {
 	cmd.Flags().String(lapseFlag, "", "`TIME` from which it cannot trade: 14:30, 2025-03-03T14:30:00+08:00, or 10m from now "+
-		"(default: the close; needs protocol version 4)")
+		"(default: the close)")
 }
 
 // lapseTime reads that flag for an order of a day. It is 0 without the flag.

@@ -22,8 +22,7 @@ division and release, which the province also signs; judicial, for frozen units,
 the court also signs; and correction of an earlier transfer, which remains on record.
 Two persons of the registry sign. Others sign with --cosign or with "cosign".
 
-From protocol version 3 on, the CCER registry transfers CCER in the same way: name the batch
-with --instrument.
+The CCER registry transfers CCER in the same way: name the batch with --instrument.
 
 Of these kinds, only a release takes a table. Each company's province is then the holder.`,
 		Example: "  carbonledger transfer-by-law --kind division --from plant --to mill --instrument CEA22 --tonnes 500 " +

@@ -22,7 +22,7 @@ Above a limit, a second person signs (--cosign or --prepare).
 
 The limits hold for all keys of that person together. They replace the earlier ones, so
 a limit that you leave out is lifted. A person with limits cannot change keys, policies
-or limits alone. "query party" shows the limits. This needs protocol version 3.`,
+or limits alone. "query party" shows the limits.`,
 		Example: "  carbonledger key limit trader.key --tonnes 10,000 --day-yuan 2,000,000" + asParty("plant"),
 		Args:    cobra.ExactArgs(1),
 	}

@@ -19,7 +19,7 @@ func newSetLogKeyCommand(g *access.Flags) *cobra.Command {
 		Long: `Replace the log's key. First install the new key on every validator with
 "carbonledger init log-key", which prints PUBLIC-KEY. Earlier receipts stay valid, and
 policy files need no change. External witnesses, and programs that do not follow the
-validator chain, must be given the new key. Needs protocol version 3.`,
+validator chain, must be given the new key.`,
 		Example: "  carbonledger validator set-log-key ed25519:8f3a… --document K-2031-1 --party ministry --key ministry.key --cosign ministry-2.key",
 		Args:    cobra.ExactArgs(1),
 	}

@@ -67,8 +67,7 @@ func newTradingCommand(g *access.Flags, suspend bool) *cobra.Command {
 		Use:   "suspend",
 		Short: "Suspend trading in one instrument or in all (exchanges)",
 		Long: `While trading in an instrument is suspended, it has no new orders or trades. Orders can still be
-withdrawn. Each exchange suspends and resumes only its own market. From protocol version 3 on,
-two persons sign.`,
+withdrawn. Each exchange suspends and resumes only its own market. Two persons sign.`,
 		Example: "  carbonledger trading suspend --instrument CEA22 --document T-2024-3 --cosign exchange-2.key" + asParty("exchange"),
 	}
 	if !suspend {
@@ -91,8 +90,8 @@ func newDayStateCommand(g *access.Flags) *cobra.Command {
 		Short: "Report your totals of the last closed day (exchange, CCER exchange, bank)",
 		Long: `Report your own totals of the last closed day, which the registry reconciles with the
 ledger's. The exchange reports trades, tonnes, amount and the trading holdings of every
-instrument. A bank reports the money in all sub-ledgers. From protocol version 4 on, the
-CCER exchange reports the trades, tonnes and amount of its book, without outside trades, and
+instrument. A bank reports the money in all sub-ledgers. The CCER exchange reports the trades,
+tonnes and amount of its book, without outside trades.
 DAY can be an earlier day that keeps a market shut.`,
 		Example: "  carbonledger day state 2024-01-02 --trades 1 --tonnes 3,000 --yuan 238,350.00 --tradable CEA22=17,000 --tradable CEA23=0" + asParty("exchange") +
 			"\n  carbonledger day state 2024-01-02 --trades 2 --tonnes 500 --yuan 40,250.00" + asParty("ccer-exchange") +
@@ -152,7 +151,7 @@ func newDayReconcileCommand(g *access.Flags) *cobra.Command {
 		Long: `Compare the statements of exchange and bank of the last closed day with the
 ledger's totals. The ledger accepts the comparison even if they differ, and the command
 then warns. The breaks are recorded ("query settlement" shows them); with none the next
-day may open. From protocol version 4 on, each registry reconciles its own market, and
+day may open. Each registry reconciles its own market, and
 neither waits for the other. A CCER book without trades needs only the bank's total.`,
 		Example: "  carbonledger day reconcile 2024-01-02" + AsRegistry,
 		Args:    cobra.ExactArgs(1),

@@ -11,7 +11,7 @@ import (
 	"github.com/spf13/cobra"
 )
 
-const orderCosignUsage = "key `FILE` of a further person of the trader; needs protocol version 3 (repeatable)"
+const orderCosignUsage = "key `FILE` of a further person of the trader (repeatable)"
 
 func newOrderCosignCommand(g *access.Flags) *cobra.Command {
 	s := &Signing{Flags: g}
@@ -20,7 +20,7 @@ func newOrderCosignCommand(g *access.Flags) *cobra.Command {
 		Short: "Add a second person's signature to an order file, offline (trader)",
 		Long: `Display a colleague's signed order, add the signature of --key, and write the result to a
 new file. The key needs the right to approve. An order needs this if the trader has a
-policy on trading, or if it exceeds its signer's limits. This needs protocol version 3.`,
+policy on trading, or if it exceeds its signer's limits.`,
 		Example: "  carbonledger order cosign buy.order --out buy-2.order --genesis genesis.toml --party plant --key plant-2.key",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {

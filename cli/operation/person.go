@@ -25,7 +25,7 @@ approve (sign as a further person), trade (sign orders), treasury (move money) a
 view (read the party's data). Two keys of one --person count as one signer. This needs
 as many signers as the party's strictest operation (--cosign).
 
-From protocol version 3 on, two persons of the ministry also sign if the CCER registry or
+Two persons of the ministry also sign if the CCER registry or
 a verification body gives prepare or approve to a person who is not among the signers.`,
 		Example: "  carbonledger key add \"$(carbonledger keys prove new.key --genesis genesis.toml --party registry)\" --rights approve,view --person 'Li Wei' --cosign registry-2.key" + AsRegistry,
 		Args:    cobra.ExactArgs(1),
@@ -65,7 +65,7 @@ file. A right that you leave out is removed. The person's other keys and open or
 stay as they are.
 
 The same persons sign as for "key add". To add a right that no signer has, the registry
-signs too. This needs protocol version 3.`,
+signs too.`,
 		Example: "  carbonledger key rights trader.key --rights trade,view" + asParty("plant"),
 		Args:    cobra.ExactArgs(1),
 	}
@@ -147,7 +147,7 @@ replacement first. Orders that the key signed stay open without --withdraw-order
 		Args:    cobra.ExactArgs(1),
 	}
 	withdraw := cmd.Flags().Bool("withdraw-orders", false,
-		"also withdraw all open orders, offers and bids of your party (protocol version 3)")
+		"also withdraw all open orders, offers and bids of your party")
 	return verbSeeing(g, cmd, nil, func(_ *cobra.Command, args []string) ([]tx.Operation, error) {
 		key, err := keyArgument(cmd, args[0])
 		if err != nil {

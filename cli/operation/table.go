@@ -89,7 +89,8 @@ again. The columns are described in docs/institutions/spreadsheets.md:
 			return single(cmd, args)
 		}
 		if len(args) > 0 {
-			return fmt.Errorf("--table takes the place of the argument %s: give one of the two", parse.Quote(args[0]))
+			return exit.Usage(fmt.Errorf("--table takes the place of the argument %s: give one of the two",
+				parse.Quote(args[0])))
 		}
 		cmd.Flags().VisitAll(func(f *pflag.Flag) { delete(f.Annotations, cobra.BashCompOneRequiredFlag) })
 		return nil

@@ -105,9 +105,8 @@ func newOrderTakeCommand(g *access.Flags) *cobra.Command {
 gets the oldest orders at the best prices, each at its own price, and skips your own. It is
 refused if the book has too little; with --partial it takes what is there.
 
-From protocol version 3 on, the ledger chooses up to 100 orders, and INSTRUMENT can be a CCER
-product. On version 2 the command picks up to 50 orders at five prices, and the ledger refuses
-if one has gone. --pick names the orders by hand; together with --day it needs no network.`,
+The ledger chooses up to 100 orders. INSTRUMENT can be a CCER product.
+--pick names the orders by hand; together with --day it needs no network.`,
 		Example: "  carbonledger order take CEA23 buy 5,000 --up-to 70.10" + asParty("plant") +
 			"\n  carbonledger order take CEA23 sell 300 --pick 17:69.90:300" + asParty("plant"),
 	}

@@ -26,10 +26,10 @@ func newProtocolSetCommand(g *access.Flags) *cobra.Command {
 program supports. This command fetches those statements and names the voters that are
 not ready. A majority must be ready. A voter excluded with --without stops on that day
 until it is upgraded. To cancel before that day, set the current version without --from.
-Versions are activated one at a time: a version-1 network goes to 2, then to 3, and then to 4.
+Versions are activated one at a time, and none can be skipped.
 Before signing, the command names the releases that must be replaced before that day.`,
-		Example: `  carbonledger protocol set 4 --from 2026-03-02 --cosign ministry-2.key --genesis genesis.toml --party ministry --key ministry.key
-  carbonledger protocol set 3 --cosign ministry-2.key --genesis genesis.toml --party ministry --key ministry.key`,
+		Example: `  carbonledger protocol set 5 --from 2027-03-02 --cosign ministry-2.key --genesis genesis.toml --party ministry --key ministry.key
+  carbonledger protocol set 4 --cosign ministry-2.key --genesis genesis.toml --party ministry --key ministry.key`,
 		Args: cobra.ExactArgs(1),
 	}
 	s.AddFlags(cmd)

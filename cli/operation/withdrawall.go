@@ -20,8 +20,8 @@ func newWithdrawAllCommand(g *access.Flags) *cobra.Command {
 Trades that are already made settle. Bidding applications and scheduled sessions stay, and so do
 prepared orders that wait for approval: end those with "prepared withdraw".
 
-From protocol version 4 on, --instrument and either --own or --signed-by limit the
-withdrawal. Bids then stay, unless you add --bids.`,
+--instrument and either --own or --signed-by limit the withdrawal. Bids then stay,
+unless you add --bids.`,
 		Example: "  carbonledger order withdraw-all" + asParty("plant") +
 			"\n  carbonledger order withdraw-all --own --instrument CEA23" + asParty("plant"),
 	}

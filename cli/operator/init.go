@@ -49,7 +49,11 @@ keys without a passphrase for the institutions. Use it only for practice network
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if o.validators == 0 {
-				return exit.Usage(errors.New("init needs a command, node or genesis, or --all N; see --help"))
+				var names []string
+				for _, c := range cmd.Commands() {
+					names = append(names, c.Name())
+				}
+				return exit.Usage(fmt.Errorf("init needs --all N or a command: %s", strings.Join(names, ", ")))
 			}
 			return initAll(cmd, g, &o)
 		},

@@ -10,6 +10,7 @@ import (
 	"carbonledger/cli/access"
 	"carbonledger/cli/exit"
 	"carbonledger/cli/internal/ceremony"
+	"carbonledger/cli/internal/parse"
 	"carbonledger/cli/output"
 	"carbonledger/genesis"
 	"carbonledger/tx"
@@ -143,6 +144,6 @@ func checkPartyArgument(party string) error {
 		return errors.New("use ID:ROLE:NAME, such as mee:ministry:Ministry")
 	}
 	role, _, _ := strings.Cut(parts[1], "@")
-	_, err := genesis.ParseRole(role)
+	_, err := parse.Role(role)
 	return errors.Join(genesis.CheckName(parts[0]), err)
 }

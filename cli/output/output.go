@@ -100,6 +100,8 @@ func Cell(v any) string {
 		return strings.TrimSuffix(amount.Yuan(v), " yuan")
 	case Missing:
 		return string(v)
+	case Unset:
+		return OrDash("")
 	}
 	return OrDash(field(v))
 }
@@ -212,6 +214,9 @@ type Missing string
 
 // NotShown is what the reader may not see: it may be anything.
 const NotShown = Missing("hidden")
+
+// Unset is the text that JSON and CSV have for a field without a value. People see a dash.
+type Unset string
 
 // Lines are texts that people read one below the other.
 type Lines []string

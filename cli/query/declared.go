@@ -87,6 +87,9 @@ func cell(v any) any {
 	case tx.Instant:
 		return sometime(v)
 	case tx.PublicKey:
+		if v.Scheme == 0 {
+			return output.Unset(v.String())
+		}
 		return v.String()
 	case []tx.PublicKey:
 		keys := []string{}
@@ -95,6 +98,9 @@ func cell(v any) any {
 		}
 		return keys
 	case tx.EndCause:
+		if v == tx.EndCauseUnspecified {
+			return output.Unset(choice.Word(v))
+		}
 		return choice.Word(v)
 	case fmt.Stringer:
 		if word := choice.Word(v); word != "" {

@@ -129,8 +129,7 @@ func (q *querying) orderEvents() *cobra.Command {
 		Short: "Order events: placed, filled, withdrawn and more (the party, registry, ministry, auditor)",
 		Long: `Print the order events of PARTY, by default your own, one on each line. They are numbered
 without gaps and are the same on every node, so --after resumes anywhere. With --json, each line
-is a JSON object. The ledger records them from protocol version 3 on.
-If "sealed" is set, price and tonnes are upper bounds.`,
+is a JSON object. If "sealed" is set, price and tonnes are upper bounds.`,
 		Example: "  carbonledger query order-events --after 40 --follow --party plant --key plant.key",
 	}
 	return q.stream(cmd, access.Named, func(ctx context.Context, c *api.Client, args []string, after uint64, once bool) error {

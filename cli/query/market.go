@@ -300,8 +300,8 @@ func (q *querying) instruments() *cobra.Command {
 	cmd := &cobra.Command{Use: "instruments", Short: "The vintages, with today's price limits and caps (anyone)", Args: cobra.NoArgs}
 	cmd.Long = `List the vintages, with today's price limits and caps. "used" is the net allocation plus what
 auctions have sold or announced. "above cap" is the part of it that exceeds a lowered cap.
-"not counted" means that the network or the validator is older than protocol version 5, or that
-the ledger is still counting after its activation.`
+"not counted" means that the network or the validator is too old to have caps, or that the ledger
+is still counting after an upgrade.`
 	columns := []string{"instrument", "vintage", "from", "previous_close", "listed_lowest", "listed_highest", "block_lowest", "block_highest", "suspended"}
 	columns = append(columns, captable.Columns...)
 	return q.list(cmd, access.Anonymous, "instruments", columns, false, func(ctx context.Context, c *api.Client, _ []string, p pageRequest, t *output.Table) (api.Page, error) {

@@ -44,6 +44,19 @@ func optionalDay(args []string, i int) (tx.Day, error) {
 	return day, nil
 }
 
+// listedDay is the day in the first argument. Without one it is the ledger's day, which a note in t then names.
+func listedDay(ctx context.Context, c *api.Client, args []string, t *output.Table) (tx.Day, error) {
+	if len(args) > 0 {
+		return optionalDay(args, 0)
+	}
+	head, err := c.Head(ctx)
+	if err != nil {
+		return 0, err
+	}
+	t.Notes = output.Lines{fmt.Sprintf("%s of %s; give DAY for another day", t.Name, head.Day)}
+	return head.Day, nil
+}
+
 // enumWord is the end of an enumeration value's name, in lower case.
 func enumWord(value fmt.Stringer) string {
 	name := value.String()
@@ -134,7 +147,7 @@ func (q *querying) tape() *cobra.Command {
 	columns := []string{"number", "time", "kind", "instrument", "price", "tonnes", "auction", "failed"}
 	return q.list(cmd, access.Anonymous, "trades", columns, true,
 		func(ctx context.Context, c *api.Client, args []string, p pageRequest, t *output.Table) (api.Page, error) {
-			day, err := optionalDay(args, 0)
+			day, err := listedDay(ctx, c, args, t)
 			if err != nil {
 				return api.Page{}, err
 			}
@@ -282,7 +295,7 @@ exchange its own in alert.ccer.*. A trade at an outside CCER exchange has the nu
 	}
 	return q.list(cmd, access.Named, "alerts", []string{"kind", "instrument", "parties", "trade", "finding"}, true,
 		func(ctx context.Context, c *api.Client, args []string, p pageRequest, t *output.Table) (api.Page, error) {
-			day, err := optionalDay(args, 0)
+			day, err := listedDay(ctx, c, args, t)
 			if err != nil {
 				return api.Page{}, err
 			}

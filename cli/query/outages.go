@@ -17,7 +17,7 @@ func (q *querying) outages() *cobra.Command {
 		Short: "Periods of more than two minutes without a block (anyone)",
 		Long: `List the recorded outages, oldest first. An outage runs from the last block before it until
 ledger time has caught up with the clock. Its heights are those of the blocks that caught up.
-Outages are recorded from protocol version 3 on, and never on a script clock.`,
+A network on a script clock records none.`,
 		Example: "  carbonledger query outages --all",
 	}
 	columns := []string{"number", "from", "until", "seconds", "first_height", "last_height"}

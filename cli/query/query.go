@@ -14,6 +14,7 @@ import (
 	"carbonledger/cli/exit"
 	"carbonledger/cli/internal/listing"
 	"carbonledger/cli/internal/paging"
+	"carbonledger/cli/internal/parse"
 	"carbonledger/cli/outcome"
 	"carbonledger/cli/output"
 	"carbonledger/cli/receipt"
@@ -279,14 +280,13 @@ func restrictionsOf(p *tx.Party) []string {
 func (q *querying) parties() *cobra.Command {
 	var role, region string
 	cmd := &cobra.Command{Use: "parties", Short: "Accounts by role and province (anyone)", Args: cobra.NoArgs}
-	cmd.Flags().StringVar(&role, "role", "", "only this role: ministry, region, city, registry, exchange, bank, entity, auditor, "+
-		"ccer-registry, ccer-exchange, ccer-participant, verifier, court, regulator, certificate-centre, other or timekeeper")
+	cmd.Flags().StringVar(&role, "role", "", "only this role: "+parse.Roles)
 	cmd.Flags().StringVar(&region, "region", "", "only this province")
 	columns := []string{"id", "role", "region", "name", "keys", "opened_height", "restrictions"}
 	return q.list(cmd, access.Known, "parties", columns, true, func(ctx context.Context, c *api.Client, _ []string, p pageRequest, t *output.Table) (page api.Page, err error) {
 		in := &api.ListPartiesRequest{Region: region, Cursor: p.cursor, Limit: p.limit, MinHeight: p.minHeight}
 		if role != "" {
-			if in.Role, err = genesis.ParseRole(role); err != nil {
+			if in.Role, err = parse.Role(role); err != nil {
 				return page, exit.Usage(fmt.Errorf("--role %w", err))
 			}
 		}

@@ -68,10 +68,10 @@ func (w Wording) DescribeBody(b *tx.Body, genesisHash string) string {
 	if warning := cut.Warning(b); warning != "" {
 		fmt.Fprintf(&s, "  %s\n", warning)
 	}
-	expiry := "never expires"
+	expiry := ""
 	if b.Expiry != 0 {
-		expiry = "expires after " + b.Expiry.String()
+		expiry = "; expires after " + b.Expiry.String()
 	}
-	fmt.Fprintf(&s, "  reference %s; %s\n", b.Reference, expiry)
+	fmt.Fprintf(&s, "  reference %s%s\n", b.Reference, expiry)
 	return s.String()
 }

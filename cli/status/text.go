@@ -139,15 +139,6 @@ func withoutSeldom(all output.Record) (r output.Record) {
 	return r
 }
 
-// whyNot is a failed question in a few words, without gRPC's.
-func whyNot(err error) string {
-	text := exit.FirstLine(err)
-	if _, dial, ok := strings.Cut(text, "Error while dialing: "); ok {
-		return "not reachable: " + strings.Trim(dial[strings.LastIndex(dial, ":")+1:], ` "`)
-	}
-	return text
-}
-
 // printDetails is what is seldom looked for.
 func printDetails(to io.Writer, answers []nodeAnswer) error {
 	w := output.NewAligner(to)
@@ -172,7 +163,7 @@ func printDetails(to io.Writer, answers []nodeAnswer) error {
 // printRemarks says why a node did not answer, or what is unusual about it.
 func printRemarks(to io.Writer, a nodeAnswer, newest *api.StatusResponse) {
 	if a.err != nil {
-		fmt.Fprintf(to, "%s: %s\n", a.address, whyNot(a.err))
+		fmt.Fprintf(to, "%s: %s\n", a.address, strings.TrimPrefix(exit.FirstLine(a.err), "api: node "+a.address+": "))
 		return
 	}
 	name := a.status.Node

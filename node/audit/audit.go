@@ -69,7 +69,9 @@ type Difference struct {
 	Transaction int
 	ID          string
 	What        string
-	fork        error
+	// Damaged means that a file differs from what its checkpoint signs, so the history itself may be right.
+	Damaged bool
+	fork    error
 }
 
 // Unwrap returns an error that wraps ErrFork if the difference is a fork, and otherwise nil.

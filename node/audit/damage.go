@@ -40,7 +40,7 @@ func (e *DamageError) finding() error {
 	if errors.Is(e.why, fs.ErrNotExist) {
 		return e
 	}
-	return &Difference{Entry: e.entry, Transaction: -1, What: e.describe()}
+	return &Difference{Entry: e.entry, Transaction: -1, What: e.describe(), Damaged: true}
 }
 
 // blockBundles is more than the bundles over which two blocks can reach.
@@ -56,5 +56,6 @@ func (d *Difference) blame(ctx context.Context, h *head) {
 	}
 	if damage, ok := errors.AsType[*DamageError](err); ok {
 		d.What = damage.describe()
+		d.Damaged = true
 	}
 }

@@ -83,7 +83,7 @@ func damagedArchive(t *testing.T, n *process.Network, dir string, again []string
 		says(name+" flipped", name, again...)
 		says(name+" flipped, as the source", name, "archive", dir, filepath.Join(t.TempDir(), "out"), "--until", "2024-01-02", "--policy", policy)
 		if strings.Contains(name, "entries") {
-			says(name+" flipped, audited", "the history is wrong at entry ", "audit", dir, "--genesis", n.Genesis, "--policy", policy)
+			says(name+" flipped, audited", "audit: stopped at entry ", "audit", dir, "--genesis", n.Genesis, "--policy", policy)
 		}
 		restore()
 		whole, err := os.ReadFile(file)

@@ -83,7 +83,7 @@ func audits(t *testing.T, n *process.Network) {
 	end := size(t, bundle[0])
 	for _, at := range []int{0, 1, 12, 50, end / 3, end / 2, end - 40, end - 1} {
 		restore := flip(t, bundle[0], at)
-		if r := fromCopy(); r.Code != 1 || !strings.Contains(r.Stderr, "the history is wrong at entry ") {
+		if r := fromCopy(); r.Code != 1 || !strings.Contains(r.Stderr, "audit: stopped at entry ") {
 			t.Errorf("byte %d changed: exit code %d\n%s", at, r.Code, r.Stderr)
 		}
 		restore()

@@ -7,7 +7,6 @@ import (
 
 	"carbonledger/cli/internal/parse"
 	"carbonledger/cli/internal/table"
-	"carbonledger/genesis"
 	"carbonledger/internal/bilingual"
 	"carbonledger/tx"
 )
@@ -22,8 +21,10 @@ var Accounts = &Kind{
 }
 
 func role(s string) (tx.Role, error) {
-	chinese := map[string]string{"重点排放单位": "entity", "其他机构": "other"}
-	r, err := genesis.ParseRole(cmp.Or(chinese[parse.Key(s)], parse.Key(s)))
+	if parse.Key(s) == "其他机构" {
+		return tx.OtherInstitution, nil
+	}
+	r, err := parse.Role(s)
 	if err != nil {
 		err = bilingual.Errorf("%[1]s不是角色，请填写“重点排放单位”或“其他机构”", "%[2]w", parse.Quote(s), err)
 	}

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"carbonledger/cli/exit"
-	"carbonledger/genesis"
+	"carbonledger/cli/internal/parse"
 	"carbonledger/internal/textfile"
 	"carbonledger/node/datadir"
 	"carbonledger/tx"
@@ -26,7 +26,7 @@ func ParseParty(s string) (tx.OpenAccount, error) {
 	region, uscc, _ := strings.Cut(region, "@")
 	a := tx.OpenAccount{Id: parts[0], Region: region, USCC: uscc}
 	var err error
-	if a.Role, err = genesis.ParseRole(role); err != nil {
+	if a.Role, err = parse.Role(role); err != nil {
 		return a, fmt.Errorf("--party %q: %w", s, err)
 	}
 	// The keys begin at the first colon before a scheme's name.

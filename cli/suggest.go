@@ -1,0 +1,99 @@
+package cli
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	"carbonledger/cli/internal/parse"
+	"carbonledger/internal/textfile"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+)
+
+// suggestions has the names that a user may have meant, each with its distance from what was typed.
+type suggestions map[string]int
+
+// question offers the nearest three, or is empty.
+func (s suggestions) question() string {
+	names := slices.Sorted(maps.Keys(s))
+	slices.SortStableFunc(names, func(a, b string) int { return s[a] - s[b] })
+	if len(names) == 0 {
+		return ""
+	}
+	least := s[names[0]]
+	names = slices.DeleteFunc(names, func(name string) bool { return s[name] > least+1 })
+	return ": did you mean " + strings.Join(names[:min(3, len(names))], " or ") + "?"
+}
+
+// distance counts the typing mistakes between a word and a name, and reports whether the name could be meant.
+func distance(typed, name string) (mistakes int, near bool) {
+	typed = strings.ToLower(typed)
+	mistakes = textfile.EditDistance(typed, name)
+	if len(typed) >= 3 && strings.Contains(name, typed) {
+		return min(mistakes, 2), true
+	}
+	return mistakes, mistakes <= min(2, len(typed)/2, len(name)/2)
+}
+
+// unknownCommand suggests similar commands of parent. It also suggests commands of exactly that name, in case the
+// group was misspelt, left out or added. Failing that, it lists the commands of a small group.
+func unknownCommand(parent *cobra.Command, typed string) error {
+	found := suggestions{}
+	var search func(group *cobra.Command)
+	search = func(group *cobra.Command) {
+		for _, cmd := range group.Commands() {
+			if cmd.Hidden {
+				continue
+			}
+			mistakes, near := distance(typed, cmd.Name())
+			if group.CommandPath() != parent.CommandPath() {
+				_, twin := distance(parent.Name(), group.Name())
+				near = mistakes == 0 && (twin || !parent.HasParent() || !group.HasParent())
+				mistakes = 2
+			}
+			if near {
+				found[strconv.Quote(commandName(cmd))] = mistakes
+			}
+			search(cmd)
+		}
+	}
+	search(Commands()) // the running tree can be partial
+	advice := found.question()
+	if advice == "" {
+		advice = shortList(parent)
+	}
+	if !parent.HasParent() {
+		return fmt.Errorf("there is no command %s%s", parse.Quote(typed), advice)
+	}
+	return fmt.Errorf("%s has no command %s%s", commandName(parent), parse.Quote(typed), advice)
+}
+
+// shortList lists a group's commands for an error, unless they are so many that its help has headings.
+func shortList(group *cobra.Command) string {
+	if len(group.Groups()) > 0 {
+		return ""
+	}
+	return "\nCommands:\n" + commandList(group, "")
+}
+
+// flagSynonyms maps the manual's words to those in the names of flags.
+var flagSynonyms = map[string]string{"company": "entity", "province": "region"}
+
+// unknownFlag suggests similar flags. Compatibility checks recognize a missing flag by the first two words.
+func unknownFlag(cmd *cobra.Command, typed string) error {
+	word, _, _ := strings.Cut(strings.TrimLeft(typed, "-"), "=")
+	found := suggestions{}
+	cmd.Flags().VisitAll(func(f *pflag.Flag) {
+		mistakes, near := distance(word, f.Name)
+		if f.Name == flagSynonyms[word] {
+			found["--"+f.Name] = 0
+		} else if near && !f.Hidden {
+			found["--"+f.Name] = mistakes
+		}
+	})
+	return fmt.Errorf("unknown flag %s%s", typed, found.question())
+}
