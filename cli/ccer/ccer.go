@@ -99,7 +99,7 @@ period; "ccer compute" tries them first. The report gets the project's next repo
 	f.Var(amount.DayFlag(&o.Until), "until", "last day of the period")
 	f.StringVar(&o.Body, "body", "", "id of the body that will verify the report; not the one that validated the design")
 	f.Var(operation.HashFlag(&o.ReportSha256), "report-file", "the monitoring report, or its SHA-256")
-	f.Var(attachment.Flag(&o.Series), "series", `the sensor readings behind the values, as a public CSV file: see "ccer check" (protocol version 3)`)
+	f.Var(attachment.Flag(&o.Series), "series", `the sensor readings behind the values, as a public CSV file: see "ccer check"`)
 	cmd.MarkFlagsOneRequired("table", "value")
 	return signed(g, cmd, []string{"from", "until", "body", "report-file"}, func(args []string) (_ tx.Operation, err error) {
 		if o.Project, err = amount.ParseProject(args[0]); err == nil {

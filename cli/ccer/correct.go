@@ -17,9 +17,9 @@ func correctProject(g *access.Flags) *cobra.Command {
 		Use: "correct-project PROJECT", Args: cobra.ExactArgs(1),
 		Short: "Correct a design or a registered report (project owner, CCER registry)",
 		Long: `Correct a project's design, or a registered report's values or sensor series. Give only the design
-data that change, but all values of each year that changes (before protocol version 4, of every
-year of the report). The owner signs, the body if it has attested, and the CCER registry if it has
-reviewed. A design that is not attested gets a new comment period.
+data that change, but all values of each year that changes. The owner signs, the body if it has
+attested, and the CCER registry if it has reviewed. A design that is not attested gets a new
+comment period.
 
 The ledger computes the reports again. It issues a shortfall, and the owner must compensate an
 excess within 30 days. While "ccer show" reports an unfinished correction, repeat the command with

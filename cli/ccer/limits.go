@@ -21,7 +21,7 @@ func setLimits(g *access.Flags) *cobra.Command {
 		Use: "set-limits CODE", Args: cobra.ExactArgs(1), Short: "Replace the ranges and checks of a published methodology (ministry)",
 		Long: `Give a published methodology the sizes, ranges and checks of its entry in a file. They apply to its
 existing projects too, and no formula changes. Run it for each methodology that was published
-before protocol version 3: until then, each of its reports has the finding NO_LIMITS.`,
+without them: until then, each of its reports has the finding NO_LIMITS.`,
 		Example: "  carbonledger ccer set-limits CCER-01-002 --document N-31 --cosign ministry-2.key \\\n" +
 			"    --genesis genesis.toml --party ministry --key ministry.key",
 	}

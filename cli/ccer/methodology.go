@@ -80,7 +80,7 @@ the official text before you sign. docs/reference/methodologies.md has the forma
 	f.Var(operation.HashFlag(&given.TextSha256), "text", "the official text, or its SHA-256")
 	f.StringVar(&given.Replaces, "replaces", "", "earlier version that ends when this one comes into force")
 	f.Var(amount.DayFlag(&given.Until), "until", "last day in force (default: none)")
-	withLimits := f.Bool("with-limits", false, "include the ranges and checks without asking a node whether protocol version 3 is active")
+	withLimits := f.Bool("with-limits", false, "include the ranges and checks without asking a node whether the network has them")
 	return signed(g, cmd, []string{"text"}, func(args []string) (none tx.Operation, _ error) {
 		o, err := readTerms(*path, args[0])
 		if err != nil {

@@ -64,7 +64,7 @@ func (c commands) fileFacilities() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "facilities SHEET", Short: "Declare the sheet's facilities (company)",
 		Long: `Declare the sheet's facilities, or change their data. Months are due from a facility's day
-"started" until its day "closed"; from protocol version 3 on, no other month counts.
+"started" until its day "closed", and no other month counts.
 A facility that the sheet lacks stays: see "emission remove-facility".` + afterReportHelp,
 		Example: example("file facilities 2025.xlsx", "plant", 1),
 	}
@@ -84,7 +84,7 @@ A facility that the sheet lacks stays: see "emission remove-facility".` + afterR
 
 const afterReportHelp = `
 
-After the annual report, this needs protocol version 3 and an open finding of a reviewer. A change
+After the annual report, this needs an open finding of a reviewer. A change
 then reopens the report and outdates the verification. "emission status" shows each next step.`
 
 func (c commands) removeFacility() *cobra.Command {

@@ -88,7 +88,7 @@ func (c commands) enrol() *cobra.Command {
 		Short: "Put companies on the list of a data year, or end their enrolment (province)",
 		Long: `Enrol companies for a data year. The ledger then computes their verified emissions and allocations,
 and refuses "verification record" and "issue" for them. Enrolling a company again changes its city.
-From protocol version 3 on it also restores an ended enrolment, at any stage; give --city again.
+It also restores an ended enrolment, at any stage; give --city again.
 --table also reads the CSV of "emission entities", and leaves out its ended enrolments.
 
 ` + storageWarning,
@@ -121,7 +121,7 @@ func (c commands) transferFacility() *cobra.Command {
 		Short: "Pass facilities to another company (province, with both companies)",
 		Long: `Pass facilities to another company for a whole data year, with their filed months. Use it for a sale,
 and before a merger. The seller's province sends it. The buyer and its province also sign, and so
-does the seller, or the registry in its place. It needs protocol version 4.`,
+does the seller, or the registry in its place.`,
 		Example: example("transfer-facility unit-1 --from mill --to plant --as unit-3 --year 2025 --document HB-2025-40", "hubei", 2) +
 			" --cosign mill.key --cosign plant.key",
 	}
@@ -194,7 +194,7 @@ func (c commands) confirm() *cobra.Command {
 refuses if it has another result. An objection must later be decided by a person who does not sign here.
 Unless --out is given, the command warns of corrected values that break an automatic check.
 
-From protocol version 3 on, confirming a new verification corrects the earlier result, also after
+Confirming a new verification corrects the earlier result, also after
 the surrender or the year's close. Say why with --reason. An adjustment table corrects the allocation.`,
 		Example: example("confirm plant --year 2025 --tonnes 2,355,364 --document HB-2026-19", "hubei", 2),
 	}
@@ -254,8 +254,7 @@ func (c commands) decide() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "decide COMPANY", Args: cobra.ExactArgs(1), Short: "Uphold or dismiss an objection (province)",
 		Long: `Decide a company's objection. If it is upheld, the body verifies again. Two persons sign, and
-one of them did not confirm the result, if the province has such a person. Before protocol
-version 3, one person who did not confirm it signs.`,
+one of them did not confirm the result, if the province has such a person.`,
 		Example: example("decide plant --year 2025 --uphold --text 'The calibration was valid' --document HB-2026-22", "hubei", 2),
 	}
 	yearFlag(cmd, &o.Year)
@@ -304,10 +303,10 @@ func (c commands) recordEnforcement() *cobra.Command {
 		Short: "Publish a fine or an order to correct (province, ministry)",
 		Long: `Publish a decision. It moves no money. "query penalty" shows the range of a fine for late surrender.
 
-TRADER is a company or, from protocol version 5 on, another institution or a CCER participant.
+TRADER is a company, another institution or a CCER participant.
 A province can name only a trader that is registered in it.
 
-From protocol version 4 on, the ministry may record too, and --offence other takes a word of the
+The ministry may record too, and --offence other takes a word of the
 year's edition. With --kind, the decision is against a service body.
 ` + bodyHelp,
 		Example: example("enforcement record plant --year 2025 --offence false-data --fine 500,000.00 --due 2026-12-31 --document HB-2026-51", "hubei", 2),
@@ -321,7 +320,7 @@ year's edition. With --kind, the decision is against a service body.
 	cmd.Flags().Var(amount.YuanFlag(&o.Fine), "fine", "the fine, in yuan")
 	cmd.Flags().StringVar(&o.Order, "order", "", "what the offender must correct; it is published")
 	cmd.Flags().Var(amount.DayFlag(&o.Due), "due", "the last day to pay and to correct")
-	cmd.Flags().Var(attachment.Flag(&o.File), "file", "`FILE` with the text of the decision, which is public (protocol version 3)")
+	cmd.Flags().Var(attachment.Flag(&o.File), "file", "`FILE` with the text of the decision, which is public")
 	return c.signs(cmd, "year document offence due", func(args []string) (transactions, error) {
 		o.Entity = args[0]
 		return one(o), nil

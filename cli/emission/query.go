@@ -103,8 +103,7 @@ obligation, allocation, adjustment and release. After the last one a company is 
 shows ended, or settlement while its pre-allocation is unsettled.
 
 The column unreleased has the company's allowances that are still in the province's account. The company
-cannot surrender them before "transfer-by-law --kind release". Before protocol version 3, such a
-company is shown as done.
+cannot surrender them before "transfer-by-law --kind release".
 
 The column stale says why a verified result is not final: objection-open, objection-upheld, revised
 (a corrected month, a new commission or a typed result), facilities-changed, body-banned,

@@ -20,7 +20,7 @@ import (
 	"github.com/spf13/cobra"
 )
 
-const textLimit = ", in at most 3,000 bytes (1,000 Chinese characters); 256 bytes before protocol version 3"
+const textLimit = ", in at most 3,000 bytes (1,000 Chinese characters)"
 
 func (c commands) finding() *cobra.Command {
 	return group("finding", "Raise, answer and close findings", c.raiseFinding(), c.answerFinding(), c.closeFinding())
@@ -44,7 +44,7 @@ func (c commands) raiseFinding() *cobra.Command {
 	cmd.Flags().StringVar(&o.Facility, "facility", "", "the facility that it is about")
 	cmd.Flags().Uint32Var(&o.Month, "month", 0, "the month that it is about")
 	cmd.Flags().StringVar(&o.Text, "text", "", "the finding"+textLimit)
-	file := cmd.Flags().String("file", "", "a supporting file (protocol version 3)"+fileUsage)
+	file := cmd.Flags().String("file", "", "a supporting file"+fileUsage)
 	return c.signs(cmd, "year text", func(args []string) (_ transactions, err error) {
 		if o.Entity = args[0]; *file != "" {
 			o.File = new(tx.FileDigest)

@@ -27,8 +27,7 @@ var abandonRules = []*rule.Rule{
 parameters stay, and so does the log. The ledger stays closed for business until another
 "opening bring-forward" is complete. The ministry cosigns. A completed opening is final.
 
-While "status" shows 2 missing pages instead of 1, records remain. From protocol version 3
-on, the ledger removes them by itself. On version 2, run the command again.`,
+While "status" shows 2 missing pages instead of 1, the ledger is still removing the records.`,
 			Example: "--document REG-2025-3 --cosign registry-2.key --cosign ministry.key --cosign ministry-2.key",
 			By:      "registry",
 		},

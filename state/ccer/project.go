@@ -53,8 +53,8 @@ var projectRules = []*rule.Rule{
 			Use:   "ccer end {Project} [--document {Document|number of the decision; the CCER registry needs one}]",
 			Short: "End a project (project owner, CCER registry)",
 			Long: `End a project. Its open submissions can go no further, and its credits stay valid.
-If it was registered, its facility can have no other project. From protocol version 3 on,
-"ccer reopen" continues it. To sell a project, use "ccer transfer-project" instead.`,
+If it was registered, its facility can have no other project. "ccer reopen" continues it.
+To sell a project, use "ccer transfer-project" instead.`,
 			Example: "000002",
 			By:      "owner", Heading: "Project owners",
 		},

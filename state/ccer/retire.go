@@ -32,7 +32,7 @@ var retireRules = []*rule.Rule{
 			Long: `Retire CCER. NUMBER identifies the retirement and can be used once. The tonnes get
 the batch's next serial numbers, and "ccer certificate" writes the proof. To cover your own
 obligation, use "offset apply". Only "ccer reverse" undoes a retirement, within its limits.
-From protocol version 4 on, the ministry also signs a transfer abroad (--cosign).`,
+The ministry also signs a transfer abroad (--cosign).`,
 			Example: "R-2025-1 --batch CCER.000002.2022 --tonnes 1,200 --for event --beneficiary 'Wuhan Marathon 2025'",
 			By:      "plant", Heading: "Holders and the public",
 		},

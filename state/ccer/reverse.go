@@ -32,8 +32,8 @@ var reverseRules = []*rule.Rule{
 				"--tonnes {Tonnes|tonnes to return: all, or a part}" + useReason,
 			Short: "Reverse a voluntary cancellation or retirement (CCER registry, with the holder)",
 			Long: `Return tonnes that were cancelled or retired in the last 10 days with --for event, corporate or
-voluntary. The holder signs too (--cosign), and the reversal is published. Other uses are final,
-as is a cancellation from before protocol version 4. For an offset, see "application reverse".`,
+voluntary. The holder signs too (--cosign), and the reversal is published. Other uses are final.
+For an offset, see "application reverse".`,
 			Example: "R-2025-1 --holder plant --tonnes 9,000 --document V-1 --reason '1,000 t were meant' " +
 				"--cosign ccer-registry-2.key --cosign plant.key",
 			By: "ccer-registry", Heading: "Changes and corrections",

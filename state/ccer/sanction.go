@@ -13,7 +13,7 @@ import (
 
 const sanctionExample = " --cosign ccer-registry-2.key --cosign region.key --cosign region-2.key"
 
-const useBatch = ` [--batch {Batch|in place of PROJECT: a batch of "ccer register"; needs protocol version 4}]`
+const useBatch = ` [--batch {Batch|in place of PROJECT: a batch of "ccer register"}]`
 
 var batchField = rule.Field{Chinese: "批次", English: "Batch"}
 

@@ -41,8 +41,7 @@ applicant (--cosign), to whom the units return.
 A surrender or an offset can be reversed until its year is closed. The tonnes are due again
 by the year's deadline, so after that day a reversal makes the company late. A voluntary
 cancellation can be reversed for 10 days, and that is published. A carry-over is exchanged
-back. A supplement keeps its own deadline, and can be reopened after the close too.
-Before protocol version 4, only a surrender can be reversed.`,
+back. A supplement keeps its own deadline, and can be reopened after the close too.`,
 			Example: `S-1 --applicant plant --document HB-2024-31 --reason "wrong vintage" --cosign hubei-2.key --cosign plant.key`,
 			By:      "hubei",
 		},

@@ -27,12 +27,12 @@ var parameterRules = []*rule.Rule{
 			Long: `Set a market parameter from a given day, such as price.limit.listed (10/100),
 offset.share (5/100), persons.OPERATION (2) or obligation.deadline.YEAR (2024-12-31).
 composite.weights ("CEA21:2 CEA22:3"), price.reference.INSTRUMENT (79.42) and
-hours.KIND ("09:30-11:30 13:00-15:00") are set by the exchange. From protocol version 4 on,
-the CCER exchange sets hours.ccer and alert.ccer.NAME. "query parameters" lists all of them.
+hours.KIND ("09:30-11:30 13:00-15:00") are set by the exchange.
+The CCER exchange sets hours.ccer and alert.ccer.NAME. "query parameters" lists all of them.
 
 To extend a deadline, also one that has passed, set obligation.deadline.YEAR, carryover.until,
 ccer.old.until, emission.deadline.DAY or ccer.deadline.DAY to the new last day, from today.
-DAY is the original last day. The last two need protocol version 3.`,
+DAY is the original last day.`,
 			Example: "obligation.deadline.2023 2024-12-31 --from 2024-01-02 --cosign ministry-2.key",
 			By:      "ministry",
 		},

@@ -25,10 +25,10 @@ var freezeRules = []*rule.Rule{
 		Command: rule.Command{
 			Use:   "freeze {Document} --holder {Party|id of the holder} --instrument {Instrument} --tonnes {Tonnes}",
 			Short: "Freeze allowances or CCER by court order (court)",
-			Long: `Freeze allowances by court order. Free units go first. From protocol version 3 on, sell
-orders and sessions then end or shrink, and --instrument can also name a batch of CCER.
-From version 4 on, units that are already sold are delivered to their buyer. The freeze
-records them as its shortfall, which "query freezes" shows. Before, such a sale failed.`,
+			Long: `Freeze allowances by court order. Free units go first. Sell orders and sessions
+then end or shrink. --instrument can also name a batch of CCER.
+Units that are already sold are delivered to their buyer. The freeze
+records them as its shortfall, which "query freezes" shows.`,
 			Example: "E-01-2024-77 --holder plant --instrument CEA22 --tonnes 500",
 			By:      "court", Heading: "Registry and courts",
 		},

@@ -28,7 +28,7 @@ var pledgeRules = []*rule.Rule{
 			Use:   "pledge create {Registration} --pledgee {Pledgee|id of the creditor} --instrument {Instrument} --tonnes {Tonnes} [--condition {Condition|what it secures}]",
 			Short: "Pledge allowances or CCER to a creditor (holder)",
 			Long: `Pledge allowances to a creditor. You remain their holder. REGISTRATION is the pledge's number
-in the movable-property financing system. From protocol version 3 on, --instrument can name a batch of CCER.`,
+in the movable-property financing system. --instrument can name a batch of CCER.`,
 			Example: "2024-0815 --pledgee bank --instrument CEA22 --tonnes 10,000 --condition 'loan L-7'",
 			By:      "plant",
 		},

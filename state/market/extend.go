@@ -27,7 +27,7 @@ var extensionRules = []*rule.Rule{
 			Short: "Extend the hours of the open day, or of one still to open (exchange, CCER exchange)",
 			Long: `Move the close of one day to a later time. All trade methods are open from the regular close
 until then. A day that has closed cannot be extended, and an extension cannot be taken back.
-From protocol version 4 on, each exchange extends only its own market. Two persons sign.`,
+Each exchange extends only its own market. Two persons sign.`,
 			Example: "2025-03-17 --until 16:00 --document T-2025-11 --cosign exchange-2.key",
 			By:      "exchange",
 		},

@@ -34,7 +34,7 @@ var rules = []*rule.Rule{
 				"--text {Paragraphs|plain-text file with one paragraph on each line} [--began {Began|when the incident began}] " +
 				"[--ended {Ended|when the incident ended; omit it while the incident lasts}] " +
 				"[--replaces {Replaces|document number of your earlier notice that this one updates}] " +
-				"[--file {Files|a public attachment; repeat it for up to 10 (protocol version 3)}]",
+				"[--file {Files|a public attachment; repeat it for up to 10}]",
 			Short: "Publish a notice or an incident report (ministry, registry, exchange)",
 			Long: `Publish a notice. It appears on the public site, in its Atom feed and on every desk, and can
 never be removed. To update or correct a notice, publish another with --replaces.

@@ -25,7 +25,7 @@ var policyRules = []*rule.Rule{
 			Long: `Require a number of your party's persons to sign an operation, such as Surrender or
 PlaceOrder (docs/rules.md lists the names). The ledger's own requirement is the minimum.
 
-From protocol version 3 on, the policy holds for all operations with the same effect, which
+The policy holds for all operations with the same effect, which
 are listed before you sign. If several policies cover an operation, the strictest holds.
 "query party" shows them. To lift one, set it to 1 under the name that it was set with.`,
 			Example: "Surrender --persons 2 --cosign plant-2.key",

@@ -27,9 +27,9 @@ var restrictRules = []*rule.Rule{
 			Short: "Restrict an account, or lift a restriction (registry, exchange, CCER exchange)",
 			Long: `Set an account's restriction: trading (no orders), use (allowances leave only to cover its
 obligation) or none. An exchange can set and lift only the trading restriction.
-From protocol version 3 on, the account's orders, offers, bids and sessions end.
+The account's orders, offers, bids and sessions end.
 A bid whose slot is over is final, and stays.
-From version 4 on, each authority sets and lifts only its own restriction, and the strictest
+Each authority sets and lifts only its own restriction, and the strictest
 holds. An exchange's restriction applies in its market, and the registry's in both.`,
 			Example: "plant --restriction trading --document CD-2024-9 --cosign registry-2.key",
 			By:      "registry",
