@@ -30,9 +30,6 @@ var verbs = map[string]bilingual.Text{
 	"withdraw": {EN: "withdrawn", ZH: "撤回"}, "amend": {EN: "amended", ZH: "变更"}, "correct": {EN: "corrected", ZH: "更正"},
 }
 
-// calledPermanent are the operations whose released sentence calls permanent what a later version can correct.
-var calledPermanent = []string{"Surrender", "SurrenderOnBehalf", "DecideApplication", "FixBalance", "EndProject"}
-
 var (
 	finalCancellation = final("CancelCCER")
 	finalRetirement   = final("RetireCCER")
@@ -74,13 +71,6 @@ func Kinds(operations []tx.Operation) (kinds []*rule.Rule) {
 
 // Of returns an operation's ways out in a protocol version, as whole sentences.
 func Of(r *rule.Rule, version uint32, name Naming) bilingual.Text {
-	return describe(r, version, name, slices.Contains(calledPermanent, r.Operation))
-}
-
-// Alone is Of for a page that does not show the operation's sentence.
-func Alone(r *rule.Rule, version uint32) bilingual.Text { return describe(r, version, ByTitle, false) }
-
-func describe(r *rule.Rule, version uint32, name Naming, permanentAbove bool) bilingual.Text {
 	var english, chinese []string
 	ways := r.WaysOut(max(version, r.Since))
 	for _, way := range ways {
@@ -96,9 +86,6 @@ func describe(r *rule.Rule, version uint32, name Naming, permanentAbove bool) bi
 		}
 		if way.English != "" {
 			t = bilingual.Text{EN: t.EN + " (" + way.English + ")", ZH: t.ZH + "（" + term.FromLedger(way.Chinese, "").ZH + "）"}
-		}
-		if way.Kind == "correct" && permanentAbove {
-			t = bilingual.Text{EN: t.EN + ", although the text above calls it permanent", ZH: t.ZH + "，不受上文不可更改之表述的限制"}
 		}
 		english, chinese = append(english, t.EN), append(chinese, t.ZH)
 	}

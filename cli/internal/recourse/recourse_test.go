@@ -1,12 +1,10 @@
 package recourse
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
 
-	"carbonledger/state"
 	"carbonledger/tx"
 )
 
@@ -20,7 +18,7 @@ func operations(names ...string) (all []tx.Operation) {
 
 func TestTextFollowsTheVersion(t *testing.T) {
 	kinds := Kinds(operations("FixBalance"))
-	const corrected = `It can be corrected with "emission correct-balance", although the text above calls it permanent.`
+	const corrected = `It can be corrected with "emission correct-balance".`
 	for versions, wanted := range map[[2]uint32][]string{
 		{2, 2}: {"If this is wrong: It is final.", "如有错误：不可撤销。"},
 		{3, 3}: {"If this is wrong: " + corrected, "如有错误：可通过“emission correct-balance”更正"},
@@ -43,22 +41,6 @@ func TestEachKindOnce(t *testing.T) {
 	for _, want := range []string{`"holding move"`, `"application withdraw"`, "Otherwise it is final", `"prepared withdraw"`} {
 		if strings.Count(text, want) != 1 {
 			t.Errorf("want %s once:\n%s", want, text)
-		}
-	}
-}
-
-func TestPermanentSentencesAreQualified(t *testing.T) {
-	// What these call permanent stays so after a correction: a ban, revoked keys and stored values.
-	stays := []string{"ForceCompensation", "RecoverKeys", "SetEnrolment"}
-	// Signers read these without that word wherever they can be reversed: see sentence.Reversible.
-	stays = append(stays, "Offset", "CancelVoluntarily", "CancelCCER", "RetireCCER")
-	permanent := regexp.MustCompile("for ever|permanent")
-	for _, r := range state.Rules() {
-		byHand := r.Operation == "DecideApplication" // its sentence is in cli/sentence
-		contradicts := (byHand || permanent.MatchString(r.Says)) && !slices.Contains(stays, r.Operation) &&
-			strings.Contains(Of(&r, state.ProtocolVersion, ByTitle).EN, "can be corrected")
-		if contradicts != slices.Contains(calledPermanent, r.Operation) {
-			t.Errorf("%s: calledPermanent does not match its sentence and its ways out", r.Operation)
 		}
 	}
 }

@@ -219,7 +219,7 @@ func WayOut(v *core.Visit, d *draft.Draft) (blocks []page.Block) {
 	operations := v.Catalog.Principal(Effective(d))
 	kinds, final := recourse.Kinds(operations), 0
 	for _, r := range kinds {
-		way := recourse.Alone(r, v.Head.ProtocolVersion)
+		way := recourse.Of(r, v.Head.ProtocolVersion, recourse.ByTitle)
 		first := r.WaysOut(max(v.Head.ProtocolVersion, r.Since))[0]
 		line := v.JoinSentences(append([]string{way.In(v.Language)}, othersWaysOut(v, r)...)...)
 		instead, finals := ownWayOut(v, r, operations)
