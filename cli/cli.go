@@ -53,9 +53,7 @@ func run(args []string, in io.Reader, out, errOut io.Writer) int {
 	context.AfterFunc(ctx, cancel)
 	ctx, stopSigners := access.WithSigners(ctx)
 	defer stopSigners()
-	if len(args) > 0 && args[0] == "--version" { // not declared, because CARBONLEDGER_VERSION would then set it
-		args = append([]string{"version"}, args[1:]...)
-	}
+	args = expandVersionFlag(args)
 	started := false
 	root := rootFor(args, &started)
 	checkHelpTopics(root)

@@ -96,6 +96,9 @@ func (c *configuration) checkConfig(cmd *cobra.Command) error {
 		}
 	})
 	r.Add("settings", all)
+	if err := c.CheckAPI(); err != nil {
+		return err
+	}
 	checked, err := c.checkDocuments()
 	if err != nil {
 		return err

@@ -17,15 +17,13 @@ import (
 // suggestions has the names that a user may have meant, each with its distance from what was typed.
 type suggestions map[string]int
 
-// question offers the nearest three, or is empty.
+// question offers at most three of the nearest, or is empty.
 func (s suggestions) question() string {
-	names := slices.Sorted(maps.Keys(s))
-	slices.SortStableFunc(names, func(a, b string) int { return s[a] - s[b] })
-	if len(names) == 0 {
+	if len(s) == 0 {
 		return ""
 	}
-	least := s[names[0]]
-	names = slices.DeleteFunc(names, func(name string) bool { return s[name] > least+1 })
+	least := slices.Min(slices.Collect(maps.Values(s)))
+	names := slices.DeleteFunc(slices.Sorted(maps.Keys(s)), func(name string) bool { return s[name] > least })
 	return ": did you mean " + strings.Join(names[:min(3, len(names))], " or ") + "?"
 }
 
@@ -40,7 +38,7 @@ func distance(typed, name string) (mistakes int, near bool) {
 }
 
 // unknownCommand suggests similar commands of parent. It also suggests commands of exactly that name, in case the
-// group was misspelt, left out or added. Failing that, it lists the commands of a small group.
+// group was misspelt or left out. Failing that, it lists the commands of a small group.
 func unknownCommand(parent *cobra.Command, typed string) error {
 	found := suggestions{}
 	var search func(group *cobra.Command)
@@ -52,8 +50,8 @@ func unknownCommand(parent *cobra.Command, typed string) error {
 			mistakes, near := distance(typed, cmd.Name())
 			if group.CommandPath() != parent.CommandPath() {
 				_, twin := distance(parent.Name(), group.Name())
-				near = mistakes == 0 && (twin || !parent.HasParent() || !group.HasParent())
-				mistakes = 2
+				near = mistakes == 0 && (twin && group.HasParent() || !parent.HasParent())
+				mistakes = 1
 			}
 			if near {
 				found[strconv.Quote(commandName(cmd))] = mistakes

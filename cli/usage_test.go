@@ -63,17 +63,19 @@ func TestNoUsageErrorIsInTheLibrarysWords(t *testing.T) {
 func TestUsageErrorsNameTheRemedy(t *testing.T) {
 	t.Parallel()
 	for line, want := range map[string]string{
-		"keys new":                   "keys new needs the argument FILE\nUsage: carbonledger keys new FILE [flags]\n",
-		"order place CEA23":          "order place needs the arguments buy|sell TONNES\n",
-		"receipt get":                "receipt get needs the argument ID|FILE\n",
-		"keys new a b":               `keys new does not expect the argument "b"`,
-		"completion bash x":          `completion bash does not expect the argument "x"`,
-		"issue":                      "issue is missing required flags:\n      --document string ",
-		"surender":                   `there is no command "surender": did you mean "surrender"?`,
-		"query holding":              `query has no command "holding": did you mean "query holdings"`,
-		"query holding --csv":        `did you mean "query holdings"`,
-		"help query holding":         `did you mean "query holdings"`,
-		"help surender":              `did you mean "surrender"`,
+		"keys new":            "keys new needs the argument FILE\nUsage: carbonledger keys new FILE [flags]\n",
+		"order place CEA23":   "order place needs the arguments buy|sell TONNES\n",
+		"receipt get":         "receipt get needs the argument ID|FILE\n",
+		"keys new a b":        `keys new does not expect the argument "b"`,
+		"completion bash x":   `completion bash does not expect the argument "x"`,
+		"issue":               "issue is missing required flags:\n      --document string ",
+		"surender":            `there is no command "surender": did you mean "surrender"?`,
+		"query holding":       `query has no command "holding": did you mean "query holdings"`,
+		"query holding --csv": `did you mean "query holdings"`,
+		"help query holding":  `did you mean "query holdings"`,
+		"help surender":       `did you mean "surrender"`,
+		"order cancel":        "order has no command \"cancel\"\nCommands:",
+		"config check --api http://127.0.0.1:7091": "--api takes the gRPC HOST:PORT",
 		"key new":                    `did you mean "keys new"`,
 		"holdings":                   `"query holdings"`,
 		"init gensis":                `did you mean "init genesis"`,
@@ -113,7 +115,7 @@ func TestVersionFlag(t *testing.T) {
 	t.Parallel()
 	for _, more := range [][]string{nil, {"--json"}} {
 		want := clitest.MustRun(t, append([]string{"version"}, more...)...)
-		if got := clitest.MustRun(t, append([]string{"--version"}, more...)...); got != want {
+		if got := clitest.MustRun(t, append(more, "--version")...); got != want {
 			t.Errorf("--version prints %q, want %q", got, want)
 		}
 	}

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"runtime"
+	"slices"
 
 	"carbonledger/cli/access"
 	"carbonledger/cli/output"
@@ -9,6 +10,21 @@ import (
 
 	"github.com/spf13/cobra"
 )
+
+// expandVersionFlag turns --version into the command of that name, unless the line names a command. It is not declared
+// as a flag, because CARBONLEDGER_VERSION would then set it.
+func expandVersionFlag(args []string) []string {
+	i := slices.Index(args, "--version")
+	if i < 0 {
+		return args
+	}
+	others := slices.Concat(args[:i], args[i+1:])
+	cmd, _, err := Commands().Find(others)
+	if err != nil || cmd.HasParent() {
+		return args
+	}
+	return append([]string{"version"}, others...)
+}
 
 func newVersionCommand(g *access.Flags) *cobra.Command {
 	return &cobra.Command{

@@ -91,11 +91,10 @@ func (g *Flags) ClientConfig(cmd *cobra.Command, a Identity) (api.ClientConfig, 
 		Addresses: g.API, AllowStale: g.allowStale, Linearizable: true,
 		OnProblem: g.warnOf(cmd), OnAlarm: g.alarmOf(cmd), OnRefounded: g.noteOf(cmd), Tokens: &g.tokens,
 	}
-	// With one usable address, the client fails over to it.
-	if len(g.API) > 0 && !slices.ContainsFunc(g.API, isAddress) {
-		return c, exit.Usage(fmt.Errorf("--api takes the gRPC HOST:PORT of a node, such as 127.0.0.1:7071, not %q", g.API[0]))
+	err := g.CheckAPI()
+	if err != nil {
+		return c, err
 	}
-	var err error
 	if c.Trust, err = g.APITrust(cmd, g.API); err != nil {
 		return c, err
 	}
@@ -125,9 +124,13 @@ func (g *Flags) ClientConfig(cmd *cobra.Command, a Identity) (api.ClientConfig, 
 	return c, nil
 }
 
-// isAddress is false for a URL and for a port alone.
-func isAddress(endpoint string) bool {
-	return !strings.Contains(endpoint, "/") && strings.Trim(endpoint, "0123456789") != ""
+// CheckAPI refuses an --api that has only URLs, or ports without a host. With one address, a client fails over to it.
+func (g *Flags) CheckAPI() error {
+	isAddress := func(s string) bool { return !strings.Contains(s, "/") && strings.Trim(s, "0123456789") != "" }
+	if len(g.API) == 0 || slices.ContainsFunc(g.API, isAddress) {
+		return nil
+	}
+	return exit.Usage(fmt.Errorf("--api takes the gRPC HOST:PORT of a node, such as 127.0.0.1:7071, not %q", g.API[0]))
 }
 
 // Trust is whom to believe. The validators are read only where TLS is spoken.

@@ -15,7 +15,7 @@ var grpcPrefix = regexp.MustCompile(`rpc error: code = \w+ desc = `)
 // These match gRPC's words for a node that cannot be reached, and for a port that speaks another protocol.
 var (
 	dialFailure = regexp.MustCompile(`connection error: desc = "transport: Error while dialing: (?:[^"]*: )?([^":]*)"`)
-	otherServer = regexp.MustCompile(`connection error: desc = "error reading server preface: http2: [^"]*"|` +
+	otherServer = regexp.MustCompile(`connection error: desc = "[^"]*(server preface: http2: |no application protocol)[^"]*"|` +
 		`unexpected HTTP status code received from server: [1-4]\d\d [^"]*"[^"]*"( data: "(\\.|[^"\\])*"?)?`)
 )
 
@@ -23,8 +23,8 @@ var (
 // same one only once, and what does not show is escaped.
 func Message(err error) string {
 	text := grpcPrefix.ReplaceAllString(oneLine(err), "")
-	text = dialFailure.ReplaceAllString(text, "not reachable: $1: check that it runs, and the address in --api")
-	text = otherServer.ReplaceAllString(text, "this port does not speak gRPC: --api takes the gRPC HOST:PORT, not the HTTP port")
+	text = dialFailure.ReplaceAllString(text, "not reachable: $1: check that it runs, and that --api has its gRPC HOST:PORT")
+	text = otherServer.ReplaceAllString(text, "this port does not speak gRPC: --api takes the gRPC HOST:PORT, by default port 7071")
 	return terminal.Visible(strings.TrimRight(text, "\n"))
 }
 

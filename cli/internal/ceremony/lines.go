@@ -17,7 +17,7 @@ import (
 // ROLE of an entity is entity@REGION@USCC, that of others other@@USCC.
 func ParseParty(s string) (tx.OpenAccount, error) {
 	bad := fmt.Errorf("--party %q: use ID:ROLE:NAME:KEY[,KEY], such as mee:ministry:Ministry:ed25519:…, "+
-		"with entity@REGION@USCC for the role of a company, other@@USCC for another institution", s)
+		"with company@PROVINCE@USCC for the role of a company, other@@USCC for another institution", s)
 	parts := strings.SplitN(s, ":", 3)
 	if len(parts) != 3 {
 		return tx.OpenAccount{}, bad
