@@ -4,6 +4,7 @@ import (
 	"flag"
 	"fmt"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -24,6 +25,22 @@ func TestWaysOutNameCommands(t *testing.T) {
 		cmd, rest, err := root.Find(strings.Fields(name))
 		if name != "--prepare" && (err != nil || len(rest) > 0 || cmd == root) {
 			t.Errorf("%s has no command %q: name it in cli/internal/recourse/commands.go", r.Operation, name)
+		}
+	}
+}
+
+func TestExamplesHaveTheirSecondSigner(t *testing.T) {
+	root := cli.Commands()
+	second := regexp.MustCompile(`--(cosign|send-to|prepare|out|dry-run)\b`)
+	for _, r := range state.Rules() {
+		cmd, rest, _ := root.Find(strings.Fields(recourse.ByCommand(&r).EN))
+		if r.Persons < 2 || len(rest) > 0 {
+			continue
+		}
+		for line := range strings.Lines(strings.ReplaceAll(cmd.Example, "\\\n", "")) {
+			if strings.Contains(line, " --key ") && !second.MatchString(line) {
+				t.Errorf("%s needs %d persons, but one signs the example:\n%s", r.Operation, r.Persons, line)
+			}
 		}
 	}
 }

@@ -51,6 +51,7 @@ one that cannot be read is reported, and the others are audited.
 
 The running hash after a block is stated by the next block. The audit therefore compares
 the newest block's entries, but not yet its effects: see "effects up to" in the result.
+A block reaches the log about a second after its receipts: "height" is the last one audited.
 
 The entries are confidential: a validator requires an auditor's token. With --dir the
 audit keeps its state, and the next one resumes from it. With --follow it runs as a

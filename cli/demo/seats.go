@@ -78,7 +78,7 @@ func (p *practice) seatGroups() []seatGroup {
 		{scenario.Court, 2, 2, text("人民法院", "A court"), text(
 			"冻结示例南岭热电的2,000吨配额，再由同事复核。", "Freeze 2,000 t of South Ridge Power's allowances, with a colleague.")},
 		{scenario.Auditor, 1, 1, text("审计人", "An auditor"), text(
-			"查出最新履约年度哪些单位配额不足，并下载名单。", "Find the companies that are short for the latest year, and download the list.")},
+			"查出哪些示例单位配额不足，并下载名单。", "Find the practice companies that are short, and download the list.")},
 		{operatorSeat, 1, 1, text("节点运维", "An operator"), text(
 			"在公众网站上切断一个站点的电源，查看告警，再恢复供电。", "Cut a site's power on the public site, read the alarms, and restore the power.")},
 	}}}
@@ -192,7 +192,7 @@ func (p *practice) task(s seat, person int) desk.PracticeTask {
 		case screen != "":
 			m.Links = []page.Link{{Text: l.T("开始办理", "Start the task"), Href: root + screen}}
 		case s.party != operatorSeat:
-			m.Lines = []string{l.T("办结之前，此任务列在下方的事项中。", "Until it is done, the task is listed below.")}
+			m.Lines = []string{l.T("此任务列在下方的事项中，办结后即从中消失。", "The task is listed below, and disappears when it is done.")}
 		}
 		if person == 1 || s.party == ccerdemo.PracticeRegulator {
 			m.Links = append(m.Links, p.taskAids(s.party, l, root)...)

@@ -25,10 +25,12 @@ holder and instrument.
 A final stage of 0 t with a --reason takes back the pre-allocation of a company that has no
 result, also of an enrolled one. The company owes what it no longer has.
 
-Without --tonnes, all rows of --table are issued. --to then names the province, if it receives
-the allowances on behalf of its companies. A company holds those only after
-"transfer-by-law --kind release".`,
-		Example: "  carbonledger issue --stage final --to plant --instrument CEA23 --tonnes 80_000 --document HB-2024-017 --table table.xlsx --cosign registry-2.key --cosign hubei.key" + AsRegistry +
+--table is always needed: the ledger records its hash. Without --tonnes, all its rows are issued.
+
+By default, vintages from 2025 on go to the province first: give --to PROVINCE, and with --tonnes
+--beneficiary COMPANY. The company holds them only after "transfer-by-law --kind release".`,
+		Example: "  carbonledger issue --stage final --to plant --instrument CEA23 --tonnes 80_000 --document HB-2024-017 " +
+			"--table table.xlsx --cosign registry-2.key --cosign hubei.key --cosign hubei-2.key" + AsRegistry +
 			"\n  carbonledger issue --stage final --instrument CEA23 --document HB-2024-017 --table table.xlsx --out issue.tx" + AsRegistry,
 	}
 	f := cmd.Flags()
@@ -40,11 +42,10 @@ the allowances on behalf of its companies. A company holds those only after
 	f.StringVar(&o.Document, "document", "", "number of the document that determined the allocation")
 	f.StringVar(&o.Reason, "reason", "", "why an adjustment or a final stage of 0 t is needed")
 	f.StringVar(&table, "table", "", "the allocation table: without --tonnes, the `FILE` whose rows are issued; otherwise a file or its SHA-256, for the record")
-	cmd.PreRunE = func(cmd *cobra.Command, _ []string) error {
+	cmd.PostRun = func(cmd *cobra.Command, _ []string) {
 		if o.Beneficiary != "" && o.Tonnes > 0 || o.To != "" && tableKind(cmd) != nil {
-			printNotes(cmd, []string{`the province holds these allowances until "transfer-by-law --kind release"`})
+			printNotes(cmd, []string{`the province holds what is issued to it until "transfer-by-law --kind release"`})
 		}
-		return nil
 	}
 	return verb(g, cmd, []string{"stage", "to", "instrument", "tonnes", "document", "table"}, func([]string) (op tx.Operation, err error) {
 		if o.Stage, err = choice.Stages.Parse("stage", stage); err != nil {

@@ -26,7 +26,7 @@ The CCER registry transfers CCER in the same way: name the batch with --instrume
 
 Of these kinds, only a release takes a table. Each company's province is then the holder.`,
 		Example: "  carbonledger transfer-by-law --kind division --from plant --to mill --instrument CEA22 --tonnes 500 " +
-			"--document HB-2024-61 --cosign registry-2.key --cosign hubei.key" + AsRegistry +
+			"--document HB-2024-61 --cosign registry-2.key --cosign hubei.key --cosign hubei-2.key" + AsRegistry +
 			"\n  carbonledger transfer-by-law --kind release --table held.xlsx --instrument CEA25 " +
 			"--document HB-2026-44 --send-to hubei" + AsRegistry,
 	}

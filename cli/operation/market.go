@@ -31,7 +31,7 @@ func newDayCommand(g *access.Flags, open bool) *cobra.Command {
 	}
 	if !open {
 		cmd.Use, cmd.Short = "close DAY", "Close the trading day; the ledger computes its bulletin (exchange)"
-		cmd.Example = strings.Replace(cmd.Example, "day open", "day close", 1)
+		cmd.Example = strings.Replace(cmd.Example, "day open", "day close", 1) + " --cosign exchange-2.key"
 	}
 	return verb(g, cmd, nil, func(args []string) (tx.Operation, error) {
 		day, err := parse.Day(args[0])

@@ -153,7 +153,7 @@ ledger's totals. The ledger accepts the comparison even if they differ, and the 
 then warns. The breaks are recorded ("query settlement" shows them); with none the next
 day may open. Each registry reconciles its own market, and
 neither waits for the other. A CCER book without trades needs only the bank's total.`,
-		Example: "  carbonledger day reconcile 2024-01-02" + AsRegistry,
+		Example: "  carbonledger day reconcile 2024-01-02 --cosign registry-2.key" + AsRegistry,
 		Args:    cobra.ExactArgs(1),
 	}
 	return verb(g, cmd, nil, func(args []string) (tx.Operation, error) {

@@ -78,7 +78,8 @@ func newOrderPlaceCommand(g *access.Flags) *cobra.Command {
 		Long: `Put a listed order into the ledger's order book. Its units or money are locked until it is
 taken or withdrawn, or until it lapses. Orders never match by themselves: if the other side
 already has this price or a better one, use "order take". --reference also names the order,
-for "order withdraw". INSTRUMENT is a vintage or a CCER product: see "query books".`,
+for "order withdraw". INSTRUMENT is a vintage or a CCER product: see "query books".
+If an outside exchange matches orders, which is a network's default, use "order sign" instead.`,
 		Example: "  carbonledger order place CEA23 sell 5,000 --price 70.10 --reference S-4" + asParty("plant"),
 	}
 	t.addOrderFlags(cmd, &price, "price in yuan a tonne")

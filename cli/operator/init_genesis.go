@@ -156,6 +156,11 @@ up or audited. The log's key is --log-key-file, which is created if it does not 
 writes the one file that goes back to everybody, for "init join": the document, and the log key
 encrypted to each validator. For a key in HSMs, give --log-key instead.
 
+By default an outside exchange runs the trading day and matches orders ("day open", "order sign").
+For the ledger to do both ("order place"), add --parameter engine.day=ledger and
+--parameter engine.listed=ledger. Nothing trades at weekends or outside trading hours: to
+rehearse at any time, use --clock script or "practice start".
+
 The document, or its copy in the bundle, can be edited until its hash is agreed.`,
 		Example: `  carbonledger init genesis --founder ministry.founder --founder registry.founder --chain-id cn-ets \
     --instrument CEA22:2022:79.42 --log-origin ledger.example/log --log-key-file origin.key --bundle network.bundle
@@ -167,7 +172,9 @@ The document, or its copy in the bundle, can be edited until its hash is agreed.
 	}
 	o.addFlags(cmd)
 	fl := cmd.Flags()
-	fl.StringArrayVar(&o.parties, "party", nil, "founding party as ID:ROLE:NAME:KEY[,KEY]; ROLE: ministry, region, registry, exchange, bank, auditor, ccer-registry, ccer-exchange, verifier, court, timekeeper, entity@REGION@USCC, other@@USCC (repeatable). Each key belongs to a different person; an institution needs two")
+	fl.StringArrayVar(&o.parties, "party", nil, "founding party as ID:ROLE:NAME:KEY[,KEY]; ROLE: ministry, province, "+
+		"registry, exchange, bank, auditor, ccer-registry, ccer-exchange, verification-body, court, timekeeper, "+
+		"company@PROVINCE@USCC, other@@USCC (repeatable). Each key belongs to a different person; an institution needs two")
 	fl.StringArrayVar(&o.files, "parties", nil, "TOML file with [[parties]] as in a genesis document (repeatable)")
 	fl.StringVar(&o.out, "out", "genesis.toml", "file to write")
 	fl.StringVar(&o.origin, "log-origin", "", "name of the transparency log, such as ledger.example/cn-ets (default: publish no log)")

@@ -36,6 +36,21 @@ func Numbers(r *tx.Rejection) string { return refusal.Numbers(r).String() }
 // Rejection is the ledger's no in words.
 func Rejection(r *tx.Rejection) string { return explain(r).String() }
 
+// nextCommands name the commands that remove the cause of a rejection. The desk has its own advice.
+var nextCommands = map[tx.Reason]bilingual.Text{
+	tx.NoObligation: {ZH: "须先由核查机构登记排放量（verification record），再由省级主管部门核定（obligation set）",
+		EN: `the province sets it with "obligation set", after a verification body's "verification record"`},
+	tx.DiffersFromVerified: {ZH: "核查排放量由核查机构登记（verification record），可用query verifications查询",
+		EN: `a verification body records them with "verification record", and "query verifications" shows them`},
+	tx.NotThroughProvince: {ZH: "请用--to PROVINCE --beneficiary COMPANY发放，再释放给单位（transfer-by-law --kind release）",
+		EN: `give --to PROVINCE --beneficiary COMPANY, and later use "transfer-by-law --kind release"`},
+	tx.NotBusinessDay: {ZH: "周末（含调休工作日）和节假日均不交易；演练可用practice start",
+		EN: `holidays and weekends never trade, not even working weekends; to rehearse, use "practice start trading"`},
+	tx.WrongEngine: {ZH: "参数值为ledger时由账本办理（如order place），否则由交易机构办理（如order sign）；生态环境部可自次日起更改",
+		EN: `with the value "ledger" the ledger does it (as for "order place"), and otherwise the exchange ` +
+			`(as for "order sign"); the ministry can change it from the next day, with "parameter set"`},
+}
+
 // explain adds the command line's remedy to a rejection's sentence.
 func explain(r *tx.Rejection) bilingual.Text {
 	text := refusal.Sentence(r)
@@ -45,6 +60,9 @@ func explain(r *tx.Rejection) bilingual.Text {
 	}
 	if chinese, english := remedy.For(r); english != "" {
 		return bilingual.New("%v；%v", "%v; %v", text, bilingual.Pair(chinese, english))
+	}
+	if next, ok := nextCommands[r.Reason]; ok {
+		return bilingual.New("%v；%v", "%v; %v", text, next)
 	}
 	if r.Reason == tx.InsufficientHolding && strings.Contains(r.Subject, "CEA") { // the desk has its own advice
 		return bilingual.New("%v；单位的配额可能在其另一持仓中（holding move），或仍在省级账户中，"+

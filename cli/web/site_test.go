@@ -139,7 +139,7 @@ func TestSite(t *testing.T) {
 			"en/compliance/region":    "Compliance for 2023",
 			"en/emissions":            "<b>2023</b>",
 			"en/compliance":           "<h1>Compliance for 2023</h1>",
-			"en/compliance?year=2024": "<h1>Compliance for 2024</h1>",
+			"en/compliance?year=2024": "<h1>Compliance for 2024</h1>|This year is still open",
 			"en/compliance?year=%zz":  "This address is not valid",
 		} {
 			_, page := visit(t, direct.String()+"/"+path)

@@ -57,7 +57,7 @@ var complianceRules = []*rule.Rule{
 			Long: `Close an obligation year after its deadline. This permanently records who complied on time.
 Overdue obligations can still be surrendered. All applications for the year must be decided first,
 and every pre-allocation needs its final allocation.`,
-			Example: "2023",
+			Example: "2023 --cosign registry-2.key",
 			By:      "registry",
 		},
 		Source: "plan 国环规气候〔2024〕1号: deadline of the year",

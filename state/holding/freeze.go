@@ -29,7 +29,7 @@ var freezeRules = []*rule.Rule{
 then end or shrink. --instrument can also name a batch of CCER.
 Units that are already sold are delivered to their buyer. The freeze
 records them as its shortfall, which "query freezes" shows.`,
-			Example: "E-01-2024-77 --holder plant --instrument CEA22 --tonnes 500",
+			Example: "E-01-2024-77 --holder plant --instrument CEA22 --tonnes 500 --cosign court-2.key",
 			By:      "court", Heading: "Registry and courts",
 		},
 		Source: "registration rules: judicial freeze",
@@ -54,7 +54,7 @@ records them as its shortfall, which "query freezes" shows.`,
 		Command: rule.Command{
 			Use:     "unfreeze {Freeze|DOCUMENT} --tonnes {Tonnes}",
 			Short:   "Lift all or part of a freeze that you ordered (court)",
-			Example: "E-01-2024-77 --tonnes 500",
+			Example: "E-01-2024-77 --tonnes 500 --cosign court-2.key",
 			By:      "court", Heading: "Registry and courts",
 		},
 		Source:  "registration rules: judicial freeze",
