@@ -54,7 +54,8 @@ func TestAudit(t *testing.T) {
 		t.Fatal(err)
 	}
 	r := clitest.Run(append(audit, "--json")...)
-	if json.Unmarshal([]byte(r.Out), &said) != nil || r.Code != exit.Failed || !strings.Contains(r.Err, "audit: stopped at entry ") || said["verdict"] != "failed" {
+	if json.Unmarshal([]byte(r.Out), &said) != nil || r.Code != exit.Failed ||
+		!strings.Contains(r.Err, "audit: stopped at entry ") || said["verdict"] != "failed" {
 		t.Errorf("%+v", r)
 	}
 }

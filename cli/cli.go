@@ -10,6 +10,7 @@ import (
 	"os"
 	"os/signal"
 	"slices"
+	"strings"
 	"syscall"
 
 	"carbonledger/cli/access"
@@ -77,7 +78,11 @@ func run(args []string, in io.Reader, out, errOut io.Writer) int {
 		code = exit.BadUsage
 		err = explainUsage(cmd, err)
 	}
-	fmt.Fprintf(errOut, "carbonledger: %s\n", exit.Message(err))
+	message := exit.Message(err)
+	fmt.Fprintf(errOut, "carbonledger: %s\n", message)
+	if strings.HasPrefix(message, "api: node ") && strings.Contains(message, "not reachable: ") {
+		fmt.Fprintln(errOut, "Check that the node runs, and that --api has its gRPC HOST:PORT.")
+	}
 	fmt.Fprint(errOut, terminal.Visible(outcome.Sentences(err)))
 	reportPanic(err, errOut)
 	if code == exit.BadUsage {

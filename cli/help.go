@@ -52,7 +52,8 @@ func addHelp(root *cobra.Command) {
 		if cmd.Runnable() || cmd.HasSubCommands() {
 			fmt.Fprint(out, "\n", usage(cmd, terminal.Of(out) != nil))
 		}
-		if args := cmd.Flags().Args(); len(args) > 0 && cmd.Annotations[groupOnly] != "" {
+		args := cmd.Flags().Args()
+		if len(args) > 0 && cmd.Annotations[groupOnly] != "" {
 			cmd.PrintErrln("carbonledger:", exit.FirstLine(unknownCommand(cmd, args[0])))
 		}
 	})

@@ -23,7 +23,9 @@ func TestKeyRightsChangeAtOnce(t *testing.T) {
 		result := clitest.Run(args...)
 		clitest.RequireShown(t, result.Out+result.Err, want)
 	}
-	for flags, want := range map[string]string{"": "required flags:\n      --rights", "--rights=": "key revoke", "--rights sign": "use prepare"} {
+	for flags, want := range map[string]string{
+		"": "required flags:\n      --rights", "--rights=": "key revoke", "--rights sign": "use prepare",
+	} {
 		clitest.MustFail(t, exit.BadUsage, want, set(flags)...)
 	}
 	refused(set("--rights all"), "NOTHING_CHANGED")

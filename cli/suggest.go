@@ -81,7 +81,7 @@ func shortList(group *cobra.Command) string {
 // flagSynonyms maps the manual's words to those in the names of flags.
 var flagSynonyms = map[string]string{"company": "entity", "province": "region"}
 
-// unknownFlag suggests similar flags. Compatibility checks recognize a missing flag by the first two words.
+// unknownFlag suggests similar flags. test/compat recognizes a missing flag by the words "unknown flag".
 func unknownFlag(cmd *cobra.Command, typed string) error {
 	word, _, _ := strings.Cut(strings.TrimLeft(typed, "-"), "=")
 	found := suggestions{}

@@ -19,7 +19,8 @@ import (
 // cause by repeating cobra's checks, in their order.
 func explainUsage(cmd *cobra.Command, err error) error {
 	var word string
-	if _, other := fmt.Sscanf(err.Error(), "unknown command %q", &word); other == nil && cmd.HasSubCommands() {
+	scanned, _ := fmt.Sscanf(err.Error(), "unknown command %q", &word)
+	if scanned == 1 && cmd.HasSubCommands() {
 		return unknownCommand(cmd, word)
 	}
 	same := func(other error) bool { return other != nil && other.Error() == err.Error() }
@@ -99,11 +100,13 @@ func flagGroupError(err error) error {
 
 // flagError rewords an error of parsing the flags.
 func flagError(cmd *cobra.Command, err error) error {
-	if args := cmd.Flags().Args(); len(args) > 0 && cmd.Annotations[groupOnly] != "" {
+	args := cmd.Flags().Args()
+	if len(args) > 0 && cmd.Annotations[groupOnly] != "" {
 		return unknownCommand(cmd, args[0]) // the flag is probably one of the command that was meant
 	}
 	if e, ok := errors.AsType[*pflag.NotExistError](err); ok {
-		if letters := e.GetSpecifiedShortnames(); letters != "" {
+		letters := e.GetSpecifiedShortnames()
+		if letters != "" {
 			return unknownFlag(cmd, "-"+letters)
 		}
 		return unknownFlag(cmd, "--"+e.GetSpecifiedName())
@@ -143,7 +146,8 @@ func checkHelpTopics(root *cobra.Command) {
 	root.InitDefaultHelpCmd()
 	help, _, _ := root.Find([]string{"help"})
 	help.Args = func(_ *cobra.Command, args []string) error {
-		if cmd, rest, _ := root.Find(args); len(rest) > 0 && cmd.HasSubCommands() {
+		cmd, rest, _ := root.Find(args)
+		if len(rest) > 0 && cmd.HasSubCommands() {
 			return exit.Usage(unknownCommand(cmd, rest[0]))
 		}
 		return nil

@@ -11,6 +11,8 @@ import (
 	"carbonledger/cli/clitest"
 	"carbonledger/cli/exit"
 	"carbonledger/cli/internal/parse"
+	"carbonledger/genesis"
+	"carbonledger/internal/rolename"
 	"carbonledger/tx"
 
 	"github.com/spf13/cobra"
@@ -140,8 +142,12 @@ func TestWrongPortIsExplained(t *testing.T) {
 			}
 		}
 	}
-	clitest.MustFail(t, exit.Failed, "not reachable: connection refused: check that it runs",
+	clitest.MustFail(t, exit.Failed, "not reachable: connection refused\nCheck that the node runs",
 		"query", "instruments", "--api", "127.0.0.1:1")
+	r := clitest.Run("status", "--api", "127.0.0.1:1,http://127.0.0.1:1")
+	if !strings.Contains(r.Out, "http://127.0.0.1:1: this is a URL") {
+		t.Errorf("a URL in a list: %+v", r)
+	}
 }
 
 func TestRolesByTheManualsWords(t *testing.T) {
@@ -152,6 +158,12 @@ func TestRolesByTheManualsWords(t *testing.T) {
 	} {
 		if got, err := parse.Role(word); got != want {
 			t.Errorf("%s is read as %v, %v", word, got, err)
+		}
+	}
+	for want := range rolename.Of {
+		got, err := parse.Role(genesis.RoleName(want))
+		if got != want {
+			t.Errorf("the genesis document's name of %v is read as %v, %v", want, got, err)
 		}
 	}
 	for _, word := range strings.Split(strings.Replace(parse.Roles, " or ", ", ", 1), ", ") {

@@ -124,7 +124,8 @@ func (g *Flags) ClientConfig(cmd *cobra.Command, a Identity) (api.ClientConfig, 
 	return c, nil
 }
 
-// CheckAPI refuses an --api that has only URLs, or ports without a host. With one address, a client fails over to it.
+// CheckAPI refuses an --api that has only URLs, or ports without a host. One valid address is enough, because the
+// client fails over to it.
 func (g *Flags) CheckAPI() error {
 	isAddress := func(s string) bool { return !strings.Contains(s, "/") && strings.Trim(s, "0123456789") != "" }
 	if len(g.API) == 0 || slices.ContainsFunc(g.API, isAddress) {

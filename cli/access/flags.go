@@ -53,7 +53,8 @@ type Flags struct {
 
 // AddFlags registers them.
 func (g *Flags) AddFlags(f *pflag.FlagSet) {
-	f.StringSliceVar(&g.API, "api", []string{"127.0.0.1:7071"}, "gRPC `HOST:PORT` of a node, or NAME=HOST:PORT to name the validator; separate several with commas for failover")
+	f.StringSliceVar(&g.API, "api", []string{"127.0.0.1:7071"},
+		"gRPC `HOST:PORT` of a node, or NAME=HOST:PORT to name the validator; separate several with commas for failover")
 	f.StringSliceVar(&g.Documents, "documents", nil, "`URL` of the document service, which holds the files that records name; separate several with commas for failover")
 	f.BoolVar(&g.tls, "tls", false, "use TLS for loopback addresses too; other addresses always use it")
 	f.StringVar(&g.ca, "ca", "", "also trust the CA certificates in this PEM `FILE`, besides the validators in --genesis")

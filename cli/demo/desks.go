@@ -124,7 +124,8 @@ func (l *lobby) describe(p *page.Page, language page.Language) {
 	live := &page.Live{ID: "seats"}
 	if p.Add(live); practice == nil {
 		p.Refresh = page.Periodically
-		live.Blocks = []page.Block{page.Paragraph(language.T("演示仍在重演市场年度，进度见终端。结束后各工作台会显示在这里。",
+		live.Blocks = []page.Block{page.Paragraph(language.T(
+			"演示仍在重演市场年度，进度见终端。结束后各工作台会显示在这里。",
 			"The demo is still playing the market years: its terminal shows how far. The desks then appear here."))}
 		return
 	}

@@ -12,8 +12,9 @@ import (
 // grpcPrefix is what gRPC puts before a node's own words.
 var grpcPrefix = regexp.MustCompile(`rpc error: code = \w+ desc = `)
 
-// These match gRPC's words for a node that cannot be reached, and for a port that speaks another protocol.
+// These match gRPC's words for a URL in place of an address, an unreachable node, and a port of another protocol.
 var (
+	dialedURL   = regexp.MustCompile(`(node \w+://\S+): connection error: desc = "[^"]*"`)
 	dialFailure = regexp.MustCompile(`connection error: desc = "transport: Error while dialing: (?:[^"]*: )?([^":]*)"`)
 	otherServer = regexp.MustCompile(`connection error: desc = "[^"]*(server preface: http2: |no application protocol)[^"]*"|` +
 		`unexpected HTTP status code received from server: [1-4]\d\d [^"]*"[^"]*"( data: "(\\.|[^"\\])*"?)?`)
@@ -23,7 +24,8 @@ var (
 // same one only once, and what does not show is escaped.
 func Message(err error) string {
 	text := grpcPrefix.ReplaceAllString(oneLine(err), "")
-	text = dialFailure.ReplaceAllString(text, "not reachable: $1: check that it runs, and that --api has its gRPC HOST:PORT")
+	text = dialedURL.ReplaceAllString(text, "$1: this is a URL: --api takes the gRPC HOST:PORT")
+	text = dialFailure.ReplaceAllString(text, "not reachable: $1")
 	text = otherServer.ReplaceAllString(text, "this port does not speak gRPC: --api takes the gRPC HOST:PORT, by default port 7071")
 	return terminal.Visible(strings.TrimRight(text, "\n"))
 }

@@ -31,7 +31,7 @@ Each key needs a proof of possession. Its holder runs
 opener, the ministry and auditors can fetch the files, with "documents get --folder accounts/ID".`,
 		Example: "  carbonledger account open plant --role company --name 'Hubei Power Plant' --region hubei " +
 			"--uscc 91420000MA4KXRK357 --sector power --proven sm2:02…:9f… --cosign registry-2.key" + AsRegistry,
-		Args:    cobra.ExactArgs(1),
+		Args: cobra.ExactArgs(1),
 	}
 	o := &tx.OpenAccount{}
 	addProofFlags(cmd, o)

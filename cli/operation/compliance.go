@@ -43,7 +43,7 @@ By default, vintages from 2025 on go to the province first: give --to PROVINCE, 
 	f.StringVar(&o.Reason, "reason", "", "why an adjustment or a final stage of 0 t is needed")
 	f.StringVar(&table, "table", "", "the allocation table: without --tonnes, the `FILE` whose rows are issued; otherwise a file or its SHA-256, for the record")
 	cmd.PostRun = func(cmd *cobra.Command, _ []string) {
-		if o.Beneficiary != "" && o.Tonnes > 0 || o.To != "" && tableKind(cmd) != nil {
+		if (o.Beneficiary != "" && o.Tonnes > 0) || (o.To != "" && tableKind(cmd) != nil) {
 			printNotes(cmd, []string{`the province holds what is issued to it until "transfer-by-law --kind release"`})
 		}
 	}

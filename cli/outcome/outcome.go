@@ -38,17 +38,18 @@ func Rejection(r *tx.Rejection) string { return explain(r).String() }
 
 // nextCommands name the commands that remove the cause of a rejection. The desk has its own advice.
 var nextCommands = map[tx.Reason]bilingual.Text{
-	tx.NoObligation: {ZH: "须先由核查机构登记排放量（verification record），再由省级主管部门核定（obligation set）",
-		EN: `the province sets it with "obligation set", after a verification body's "verification record"`},
-	tx.DiffersFromVerified: {ZH: "核查排放量由核查机构登记（verification record），可用query verifications查询",
-		EN: `a verification body records them with "verification record", and "query verifications" shows them`},
+	tx.NoObligation: {ZH: "须先有核查结果（verification record），再由省级主管部门核定（obligation set或emission confirm）",
+		EN: `the province sets it with "obligation set" after "verification record", or with "emission confirm"`},
+	tx.DiffersFromVerified: {ZH: "核查排放量（verification record或emission confirm）可用query verifications查询",
+		EN: `"query verifications" shows what "verification record" or "emission confirm" has recorded`},
 	tx.NotThroughProvince: {ZH: "请用--to PROVINCE --beneficiary COMPANY发放，再释放给单位（transfer-by-law --kind release）",
 		EN: `give --to PROVINCE --beneficiary COMPANY, and later use "transfer-by-law --kind release"`},
-	tx.NotBusinessDay: {ZH: "周末（含调休工作日）和节假日均不交易；演练可用practice start",
-		EN: `holidays and weekends never trade, not even working weekends; to rehearse, use "practice start trading"`},
-	tx.WrongEngine: {ZH: "参数值为ledger时由账本办理（如order place），否则由交易机构办理（如order sign）；生态环境部可自次日起更改",
-		EN: `with the value "ledger" the ledger does it (as for "order place"), and otherwise the exchange ` +
-			`(as for "order sign"); the ministry can change it from the next day, with "parameter set"`},
+	tx.NotBusinessDay: {ZH: "周末（含调休工作日）和节假日均不交易，请选择交易日（query calendar）",
+		EN: `holidays and weekends never trade, not even working weekends: choose a trading day ("query calendar")`},
+	tx.WrongEngine: {ZH: "参数engine.*的值为ledger时由账本办理（如order place），否则由交易机构办理（如order sign）；" +
+		"生态环境部可自次日起更改",
+		EN: `where an engine.* parameter is "ledger", the ledger does it (such as "order place"), and otherwise the ` +
+			`exchange (such as "order sign"); the ministry can change that from the next day, with "parameter set"`},
 }
 
 // explain adds the command line's remedy to a rejection's sentence.

@@ -44,9 +44,9 @@ func optionalDay(args []string, i int) (tx.Day, error) {
 	return day, nil
 }
 
-// listedDay is the day in the first argument. Without one it is the ledger's day, which a note in t then names.
+// listedDay is optionalDay for the first argument. Without one, it names the ledger's day in a note of t.
 func listedDay(ctx context.Context, c *api.Client, args []string, t *output.Table) (tx.Day, error) {
-	if len(args) > 0 {
+	if len(args) > 0 || t.Notes != nil {
 		return optionalDay(args, 0)
 	}
 	head, err := c.Head(ctx)
@@ -54,7 +54,7 @@ func listedDay(ctx context.Context, c *api.Client, args []string, t *output.Tabl
 		return 0, err
 	}
 	t.Notes = output.Lines{fmt.Sprintf("%s of %s; give DAY for another day", t.Name, head.Day)}
-	return head.Day, nil
+	return 0, nil
 }
 
 // enumWord is the end of an enumeration value's name, in lower case.

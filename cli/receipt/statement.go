@@ -122,9 +122,11 @@ is then exactly the days given, closed or not.`,
 	f.StringVar(&out, "out", "", "file to write; it must not exist (default: print)")
 	f.String(access.PassphraseFlag, "", "file with the passphrase of the key file")
 	f.BoolVar(&separate, "separate-signatures", false,
-		"have each extract signed separately: slower, but release 0.677.0 can verify the file (default: true while that release can follow the network)")
+		"have each extract signed separately: slower, but release 0.677.0 can verify the file "+
+			"(default: true while that release can follow the network)")
 	f.BoolVar(&annex, "annex", false,
-		"add opening balances, trades and signers; release 0.1214.0 cannot verify the file (default: false while that release can follow the network)")
+		"add opening balances, trades and signers; release 0.1214.0 cannot verify the file "+
+			"(default: false while that release can follow the network)")
 	f.StringVar(&format, "format", "", "write balances and movements without a proof, as "+statement.Formats)
 	cmd.AddCommand(newStatementVerifyCommand(g))
 	return cmd

@@ -127,7 +127,7 @@ func (s *Site) obligationYears(ctx context.Context, a *asked) (all []*tx.YearObl
 	return all, usual, err
 }
 
-// currentYear returns the one of some years on which a summary opens, or 0 if there are none.
+// currentYear picks a summary's default year from years. It returns 0 if there are none.
 func (s *Site) currentYear(ctx context.Context, a *asked, years []tx.Year) (tx.Year, error) {
 	out, err := s.Client.ListParameters(ctx, &api.ListParametersRequest{})
 	return emissionyear.Current(years, a.Head.Day, out.GetParameters()), err

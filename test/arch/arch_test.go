@@ -147,7 +147,7 @@ var mayImport = map[string][]string{
 	"cli/internal/txfiles":    {"cli/operation", "tx/durable"},
 	"cli/internal/readcopy":   {"node/remote", "tx"},
 	"cli/internal/relay":      {"node/api/...", "tx"},
-	"cli/internal/bulk":       {"cli/choice", "genesis", "node/api/...", "tx"},
+	"cli/internal/bulk":       {"cli/choice", "node/api/...", "tx"},
 
 	"cli/internal/previewed": {"cli/access", "cli/amount", "cli/outcome", "cli/output", "node/api/...", "tx"},
 	"cli/internal/corrected": {"cli/output", "node/api/...", "state/rule", "tx/..."},

@@ -20,17 +20,6 @@ var Accounts = &Kind{
 		table.Column{Name: "proven", Aliases: []string{"公钥及证明", "公钥", "keys"}, Required: true}),
 }
 
-func role(s string) (tx.Role, error) {
-	if parse.Key(s) == "其他机构" {
-		return tx.OtherInstitution, nil
-	}
-	r, err := parse.Role(s)
-	if err != nil {
-		err = bilingual.Errorf("%[1]s不是角色，请填写“重点排放单位”或“其他机构”", "%[2]w", parse.Quote(s), err)
-	}
-	return r, err
-}
-
 // keys reads one key on each line, or keys with semicolons between. A person's name may contain spaces.
 func (r *reader) keys(s string) ([]tx.ProvenKey, error) {
 	all := strings.FieldsFunc(s, func(c rune) bool { return strings.ContainsRune("\n;；", c) })
@@ -48,7 +37,7 @@ func accountRow(r *reader, row table.Row) (tx.Operation, bilingual.Text, bool) {
 	before := r.Table.Problems.Count
 	o := &tx.OpenAccount{
 		USCC: table.Value(row, "uscc", parse.CreditCode), Name: table.Value(row, "name", parse.Name),
-		Role: required(r, row, "role", role), Keys: table.Value(row, "proven", r.keys),
+		Role: required(r, row, "role", parse.Role), Keys: table.Value(row, "proven", r.keys),
 		Document: optional(r, row, "document", parse.Text),
 	}
 	o.Id = cmp.Or(table.Value(row, "id", parse.Party), o.USCC)

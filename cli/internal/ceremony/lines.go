@@ -14,7 +14,7 @@ import (
 )
 
 // ParseParty reads ID:ROLE:NAME:KEY[,KEY], where the name may have colons, and
-// ROLE of an entity is entity@REGION@USCC, that of others other@@USCC.
+// ROLE of a company is company@PROVINCE@USCC, that of others other@@USCC.
 func ParseParty(s string) (tx.OpenAccount, error) {
 	bad := fmt.Errorf("--party %q: use ID:ROLE:NAME:KEY[,KEY], such as mee:ministry:Ministry:ed25519:…, "+
 		"with company@PROVINCE@USCC for the role of a company, other@@USCC for another institution", s)

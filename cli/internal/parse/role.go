@@ -1,10 +1,9 @@
 package parse
 
 import (
-	"fmt"
 	"strings"
 
-	"carbonledger/genesis"
+	"carbonledger/internal/bilingual"
 	"carbonledger/internal/rolename"
 	"carbonledger/tx"
 )
@@ -13,16 +12,24 @@ import (
 const Roles = "ministry, province, city, registry, exchange, bank, company, auditor, ccer-registry, ccer-exchange, " +
 	"ccer-participant, verification-body, court, regulator, certificate-centre, timekeeper or other"
 
-// Role reads a role by its name in a genesis document, or by its English or Chinese name in the manual.
+// roleAliases are the names that genesis documents, output and tables use besides those of rolename.Of.
+var roleAliases = map[string]tx.Role{
+	"region": tx.RegionDepartment, "entity": tx.KeyEmittingEntity, "verifier": tx.VerificationBody,
+	"bank": tx.SettlementBank, "regulator": tx.MarketRegulator, "certificatecentre": tx.CertificateCentre,
+	"citydepartment": tx.CityDepartment, "other": tx.OtherInstitution, "其他机构": tx.OtherInstitution,
+}
+
+// Role reads a role's English or Chinese name, in any case and with spaces or hyphens.
 func Role(s string) (tx.Role, error) {
-	if role, err := genesis.ParseRole(Key(s)); err == nil {
+	typed := strings.ReplaceAll(Key(s), "-", "")
+	if role, ok := roleAliases[typed]; ok {
 		return role, nil
 	}
-	typed := strings.ReplaceAll(Key(s), "-", "")
 	for role, name := range rolename.Of {
 		if typed == Key(name.EN) || typed == name.ZH {
 			return role, nil
 		}
 	}
-	return 0, fmt.Errorf("%s is not a role: use %s", Quote(s), Roles)
+	return 0, bilingual.Errorf("%[1]s不是角色，请填写“重点排放单位”或“其他机构”",
+		"%[1]s is not a role: use %[2]s", Quote(s), Roles)
 }

@@ -102,7 +102,7 @@ func addCompaniesAtRisk(v *core.Visit, a *core.Agenda) {
 	}
 }
 
-// currentYear returns the one of some years on which a summary opens, or 0 if there are none.
+// currentYear picks a summary's default year from years. It returns 0 if there are none.
 func currentYear(v *core.Visit, years []tx.Year) tx.Year {
 	return emissionyear.Current(years, v.Head.Day, domain.ParameterValues(v))
 }
