@@ -24,6 +24,7 @@ func TestNoLog(t *testing.T) {
 		{exit.Failed, "127.0.0.1:7081", "begins with http:// or https://"},
 		{exit.Failed, strings.Replace(empty.URL, "http", "HTTP", 1), "begins with http:// or https://"},
 		{exit.Failed, o.Dir, o.Dir + " is not a copy of a log"},
+		{exit.Failed, filepath.Join(o.Dir, "nodes", "wuhan-1"), "is a validator's data directory"},
 		{exit.BadUsage, o.Genesis, "is neither a directory"},
 		{exit.Failed, empty.URL, "there is no log at " + empty.URL},
 	} {

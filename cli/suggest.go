@@ -52,6 +52,10 @@ func unknownCommand(parent *cobra.Command, typed string) error {
 				_, twin := distance(parent.Name(), group.Name())
 				near = mistakes == 0 && (twin && group.HasParent() || !parent.HasParent())
 				mistakes = 1
+			} else if !near && len(group.Groups()) > 0 && len(typed) > 2 {
+				// A large group is not listed, so its summaries are searched as a last resort.
+				near = strings.Contains(strings.ToLower(cmd.Short), typed)
+				mistakes = 3
 			}
 			if near {
 				found[strconv.Quote(commandName(cmd))] = mistakes

@@ -76,6 +76,7 @@ func TestUsageErrorsNameTheRemedy(t *testing.T) {
 		"query holding --csv": `did you mean "query holdings"`,
 		"help query holding":  `did you mean "query holdings"`,
 		"help surender":       `did you mean "surrender"`,
+		"query surrender":     `did you mean "query `,
 		"order cancel":        "order has no command \"cancel\"\nCommands:",
 		"config check --api http://127.0.0.1:7091": "--api takes the gRPC HOST:PORT",
 		"key new":                    `did you mean "keys new"`,

@@ -12,6 +12,7 @@ import (
 	"carbonledger/internal/backuplayout"
 	"carbonledger/internal/textfile"
 	"carbonledger/node/audit"
+	"carbonledger/node/datadir"
 	"carbonledger/tx/proof"
 
 	"github.com/spf13/cobra"
@@ -36,7 +37,7 @@ func readKnown(paths []string) (all []audit.Known, err error) {
 	return all, nil
 }
 
-// copyOfLog checks that an argument which is no URL is a directory.
+// copyOfLog checks that an argument which is no URL is a directory, and not a validator's.
 func copyOfLog(name string) error {
 	info, err := os.Stat(name)
 	switch {
@@ -46,6 +47,11 @@ func copyOfLog(name string) error {
 		return err
 	case !info.IsDir():
 		return exit.Usage(fmt.Errorf("%s is neither a directory nor the http:// or https:// URL of a log", name))
+	}
+	_, notData := datadir.ReadLine(name)
+	_, noTiles := os.Stat(filepath.Join(name, "tile"))
+	if notData == nil && noTiles != nil {
+		return fmt.Errorf("%s is a validator's data directory, not a copy of the log: give the URL of its --http-listen", name)
 	}
 	return nil
 }

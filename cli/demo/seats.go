@@ -192,8 +192,7 @@ func (p *practice) task(s seat, person int) desk.PracticeTask {
 		case screen != "":
 			m.Links = []page.Link{{Text: l.T("开始办理", "Start the task"), Href: root + screen}}
 		case s.party != operatorSeat:
-			m.Lines = []string{l.T("此任务列在下方的事项中，办结后即从中消失。",
-				"The task is listed below, and disappears when it is done.")}
+			m.Lines = []string{l.T("办结之前，此任务列在下方的事项中。", "Until it is done, the task is listed below.")}
 		}
 		if person == 1 || s.party == ccerdemo.PracticeRegulator {
 			m.Links = append(m.Links, p.taskAids(s.party, l, root)...)

@@ -159,7 +159,9 @@ encrypted to each validator. For a key in HSMs, give --log-key instead.
 By default an outside exchange runs the trading day and matches orders ("day open", "order sign").
 For the ledger to do both ("order place"), add --parameter engine.day=ledger and
 --parameter engine.listed=ledger. Nothing trades at weekends or outside trading hours: to
-rehearse at any time, use --clock script or "practice start".
+rehearse at any time, use "practice start", or --clock script with a timekeeper party and
+a --chain-id that begins with script-. A compliance year also needs a province, a verification
+body and a bank, which can be founders or get their accounts later.
 
 The document, or its copy in the bundle, can be edited until its hash is agreed.`,
 		Example: `  carbonledger init genesis --founder ministry.founder --founder registry.founder --chain-id cn-ets \

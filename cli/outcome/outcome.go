@@ -46,6 +46,11 @@ var nextCommands = map[tx.Reason]bilingual.Text{
 		EN: `give --to PROVINCE --beneficiary COMPANY, and later use "transfer-by-law --kind release"`},
 	tx.NotBusinessDay: {ZH: "周末（含调休工作日）和节假日均不交易，请选择交易日（query calendar）",
 		EN: `holidays and weekends never trade, not even working weekends: choose a trading day ("query calendar")`},
+	tx.DayNotOpen: {ZH: "交易日由交易机构（day open）或账本时钟开市，周末不开市；上一交易日须已对账",
+		EN: `the exchange ("day open") or the ledger's clock opens it once the last one is reconciled, ` +
+			`but never at weekends (Beijing time)`},
+	tx.BadProof: {ZH: "持有证明只对一个网络和一个参与方有效，请重新运行keys prove",
+		EN: `a proof holds for one network and one party: run "keys prove" again with that --genesis and --party`},
 	tx.WrongEngine: {ZH: "参数engine.*的值为ledger时由账本办理（如order place），否则由交易机构办理（如order sign）；" +
 		"生态环境部可自次日起更改",
 		EN: `where an engine.* parameter is "ledger", the ledger does it (such as "order place"), and otherwise the ` +
