@@ -38,7 +38,8 @@ func Rejection(r *tx.Rejection) string { return explain(r).String() }
 
 // nextCommands name the commands that remove the cause of a rejection. The desk has its own advice.
 var nextCommands = map[tx.Reason]bilingual.Text{
-	tx.NoObligation: {ZH: "须先有核查结果（verification record），再由省级主管部门核定（obligation set或emission confirm）",
+	tx.NoObligation: {ZH: "须先有核查结果（verification record），" +
+		"再由省级主管部门核定（obligation set或emission confirm）",
 		EN: `the province sets it with "obligation set" after "verification record", or with "emission confirm"`},
 	tx.DiffersFromVerified: {ZH: "核查排放量（verification record或emission confirm）可用query verifications查询",
 		EN: `"query verifications" shows what "verification record" or "emission confirm" has recorded`},
@@ -51,8 +52,8 @@ var nextCommands = map[tx.Reason]bilingual.Text{
 			`but never at weekends (Beijing time)`},
 	tx.BadProof: {ZH: "持有证明只对一个网络和一个参与方有效，请重新运行keys prove",
 		EN: `a proof holds for one network and one party: run "keys prove" again with that --genesis and --party`},
-	tx.WrongEngine: {ZH: "参数engine.*的值为ledger时由账本办理（如order place），否则由交易机构办理（如order sign）；" +
-		"生态环境部可自次日起更改",
+	tx.WrongEngine: {ZH: "参数engine.*的值为ledger时由账本办理（如order place），" +
+		"否则由交易机构办理（如order sign）；生态环境部可自次日起更改",
 		EN: `where an engine.* parameter is "ledger", the ledger does it (such as "order place"), and otherwise the ` +
 			`exchange (such as "order sign"); the ministry can change that from the next day, with "parameter set"`},
 }
