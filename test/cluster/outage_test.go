@@ -243,15 +243,29 @@ func TestBestPlacedVoterStands(t *testing.T) {
 		}, "n3"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
-				c := acrossSites(t, Options{PrimarySite: "Beijing"})
-				term := c.Nodes["n1"].Status().Term
-				test.prepare(c)
-				c.Crash("n1")
-				if leader := c.Leader(); leader != test.want || c.Nodes[leader].Status().Term != term+1 {
-					t.Errorf("%s leads term %d, want %s in term %d", leader, c.Nodes[leader].Status().Term, test.want, term+1)
-				}
-			})
+			// Raft's random timer makes a voter a candidate after one to three leases. Near three, its failover has left
+			// the election to Raft, where any voter may win, so such a run starts again.
+			inTime := false
+			for run := 0; run < 10 && !inTime; run++ {
+				synctest.Test(t, func(t *testing.T) {
+					c := acrossSites(t, Options{PrimarySite: "Beijing"})
+					term := c.Nodes["n1"].Status().Term
+					began := time.Now()
+					test.prepare(c)
+					inTime = time.Since(began) < 5*lease/2
+					if !inTime {
+						return
+					}
+					c.Crash("n1")
+					leader := c.Leader()
+					if leader != test.want || c.Nodes[leader].Status().Term != term+1 {
+						t.Errorf("%s leads term %d, want %s in term %d", leader, c.Nodes[leader].Status().Term, test.want, term+1)
+					}
+				})
+			}
+			if !inTime {
+				t.Error("the preparation never ended before the failover")
+			}
 		})
 	}
 }
