@@ -39,6 +39,8 @@ func TestOutcome(t *testing.T) {
 			"item 1 of the prepared transaction: open.orders: the limit is 3; withdraw an open order"},
 		{tx.Receipt{Height: 9, Reason: tx.NoObligation, Subject: "plant"}, `plant; the province sets it with "obligation set"`},
 		{tx.Receipt{Height: 9, Reason: tx.WrongEngine, Subject: "engine.listed"}, `"order sign"`},
+		{tx.Receipt{Height: 9, Reason: tx.DayNotOpen}, `the exchange ("day open") or the ledger's clock opens it`},
+		{tx.Receipt{Height: 9, Reason: tx.BadProof}, `run "keys prove" again`},
 		{tx.Receipt{Height: 9, Reason: tx.AmountNotPositive, Subject: "fen", Want: -150}, "the amount is -1.50 yuan"},
 		{tx.Receipt{Height: 9, Reason: tx.TooMany, Subject: "open.orders", Have: 3, Want: 4},
 			"the limit is 3; withdraw an open order, or ask the ministry to raise the limit"},
