@@ -57,12 +57,12 @@ func run(args []string, in io.Reader, out, errOut io.Writer) int {
 	args = expandVersionFlag(args)
 	started := false
 	root := rootFor(args, &started)
-	checkHelpTopics(root)
 	root.SetArgs(args)
 	root.SetIn(in)
 	show := &terminal.Writer{To: out}
 	root.SetOut(show)
 	root.SetErr(errOut)
+	addBuiltins(root)
 	defer access.FlushService(root)
 	cmd, err := root.ExecuteContextC(ctx)
 	errOut = root.ErrOrStderr() // a service has replaced it with one that cannot block

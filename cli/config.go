@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -201,7 +202,7 @@ func (c *configuration) readSettings(root *cobra.Command) (*settings, error) {
 		e := setting{name: name, line: lineOf(content, name)}
 		isPath, ok := known[name]
 		if !ok {
-			problems = append(problems, fmt.Errorf("configuration: %s:%d: %s: there is no flag of this name", path, e.line, name))
+			problems = append(problems, fmt.Errorf("configuration: %s:%d: %w", path, e.line, unknownSetting(name, maps.Keys(known))))
 			continue
 		}
 		if e.values, err = settingTexts(value); err != nil {

@@ -87,7 +87,8 @@ func TestConfigurationFileIsFound(t *testing.T) {
 
 func TestConfigurationRefuses(t *testing.T) {
 	for content, want := range map[string]string{
-		"party = 'a'\n\npatry = 'b'\n":          ":3: patry: there is no flag of this name",
+		"party = 'a'\n\npatry = 'b'\n":          ":3: patry: there is no flag of this name: did you mean party?",
+		"min_free_disk = '1GB'\n":               "did you mean min-free-disk?",
 		"party = 'a\n":                          ":1:",
 		"[node]\ndata = 'x'\n":                  ":1: node: there is no flag of this name",
 		"config = 'other.toml'\n":               ":1: config: there is no flag of this name",

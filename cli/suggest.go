@@ -2,6 +2,7 @@ package cli
 
 import (
 	"fmt"
+	"iter"
 	"maps"
 	"slices"
 	"strconv"
@@ -29,8 +30,15 @@ func (s suggestions) question() string {
 
 // distance counts the typing mistakes between a word and a name, and reports whether the name could be meant.
 func distance(typed, name string) (mistakes int, near bool) {
+	if len(typed) > len(name)+2 { // a word from a file can be very long
+		return 0, false
+	}
 	typed = strings.ToLower(typed)
 	mistakes = textfile.EditDistance(typed, name)
+	letters := func(word string) []rune { return slices.Sorted(slices.Values([]rune(word))) }
+	if mistakes == 2 && slices.Equal(letters(typed), letters(name)) {
+		mistakes = 1 // letters were swapped
+	}
 	if len(typed) >= 3 && strings.Contains(name, typed) {
 		return min(mistakes, 2), true
 	}
@@ -50,7 +58,7 @@ func unknownCommand(parent *cobra.Command, typed string) error {
 			mistakes, near := distance(typed, cmd.Name())
 			if group.CommandPath() != parent.CommandPath() {
 				_, twin := distance(parent.Name(), group.Name())
-				near = mistakes == 0 && (twin && group.HasParent() || !parent.HasParent())
+				near = strings.EqualFold(typed, cmd.Name()) && (twin && group.HasParent() || !parent.HasParent())
 				mistakes = 1
 			} else if !near && len(group.Groups()) > 0 && len(typed) > 2 {
 				// A large group is not listed, so its summaries are searched as a last resort.
@@ -63,7 +71,9 @@ func unknownCommand(parent *cobra.Command, typed string) error {
 			search(cmd)
 		}
 	}
-	search(Commands()) // the running tree can be partial
+	root := Commands() // the running tree can be partial
+	addBuiltins(root)
+	search(root)
 	advice := found.question()
 	if advice == "" {
 		advice = shortList(parent)
@@ -98,4 +108,15 @@ func unknownFlag(cmd *cobra.Command, typed string) error {
 		}
 	})
 	return fmt.Errorf("unknown flag %s%s", typed, found.question())
+}
+
+// unknownSetting suggests flags whose names are similar to a key of a configuration file.
+func unknownSetting(typed string, flags iter.Seq[string]) error {
+	found := suggestions{}
+	for name := range flags {
+		if mistakes, near := distance(typed, name); near {
+			found[name] = mistakes
+		}
+	}
+	return fmt.Errorf("%s: there is no flag of this name%s", typed, found.question())
 }

@@ -141,8 +141,13 @@ func valueError(err error) error {
 	return fmt.Errorf("--%s %s: %w", e.GetFlag().Name, parse.Quote(e.GetValue()), cause)
 }
 
-// checkHelpTopics makes "help" refuse a command that does not exist.
-func checkHelpTopics(root *cobra.Command) {
+// addBuiltins adds cobra's "help" and "completion", and makes them refuse a command or a shell that does not exist.
+// Set the root's output first, because "completion" keeps it.
+func addBuiltins(root *cobra.Command) {
+	root.InitDefaultCompletionCmd()
+	completion, _, _ := root.Find([]string{"completion"})
+	completion.Annotations = map[string]string{groupOnly: "true"}
+	completion.Run = completion.HelpFunc() // cobra checks only the arguments of a command that runs
 	root.InitDefaultHelpCmd()
 	help, _, _ := root.Find([]string{"help"})
 	help.Args = func(_ *cobra.Command, args []string) error {

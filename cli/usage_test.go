@@ -70,6 +70,10 @@ func TestUsageErrorsNameTheRemedy(t *testing.T) {
 		"receipt get":         "receipt get needs the argument ID|FILE\n",
 		"keys new a b":        `keys new does not expect the argument "b"`,
 		"completion bash x":   `completion bash does not expect the argument "x"`,
+		"completion bsh":      `did you mean "completion bash"`,
+		"completoin bash":     `did you mean "completion"`,
+		"help completion bsh": `did you mean "completion bash"`,
+		"hlep":                `did you mean "help"`,
 		"issue":               "issue is missing required flags:\n      --document string ",
 		"surender":            `there is no command "surender": did you mean "surrender"?`,
 		"query holding":       `query has no command "holding": did you mean "query holdings"`,
@@ -106,6 +110,9 @@ func TestUsageErrorsNameTheRemedy(t *testing.T) {
 	}
 	if r := clitest.Run("query", "holding", "--help"); r.Code != exit.Done || !strings.Contains(r.Err, `"query holdings"`) {
 		t.Errorf("help for a misspelt command: exit code %d: %s", r.Code, r.Err)
+	}
+	if page := clitest.MustRun(t, "completion"); !strings.Contains(page, "powershell") {
+		t.Errorf("completion without a shell does not list them: %s", page)
 	}
 }
 
