@@ -15,6 +15,7 @@ import (
 
 	"carbonledger/cli/access"
 	"carbonledger/cli/exit"
+	"carbonledger/cli/internal/parse"
 	"carbonledger/internal/textfile"
 	"carbonledger/internal/tomlfile"
 	"carbonledger/tx/keyfile"
@@ -125,8 +126,21 @@ func (c *configuration) load(cmd *cobra.Command) error {
 	if len(problems) > 0 {
 		return exit.Usage(eachOnALine(problems))
 	}
+	c.warnOfBadAddresses(cmd)
 	keyfile.AllowOwnGroup(c.groupReadableKeys)
 	return c.chooseKey()
+}
+
+// warnOfBadAddresses names the entries of --api that failover would hide until the other nodes are down.
+func (c *configuration) warnOfBadAddresses(cmd *cobra.Command) {
+	if c.CheckAPI() != nil {
+		return // a command that needs a node refuses it
+	}
+	for _, entry := range c.API {
+		if !parse.IsAddress(entry) {
+			cmd.PrintErrf("carbonledger: warning: --api has %q, which is not a gRPC HOST:PORT: correct or remove it\n", entry)
+		}
+	}
 }
 
 // chooseKey lets --signer stand in for --key, unless a key is given with at least the signer's precedence.

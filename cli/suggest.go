@@ -107,6 +107,10 @@ func unknownFlag(cmd *cobra.Command, typed string) error {
 			found["--"+f.Name] = mistakes
 		}
 	})
+	mistakes, near := distance(word, "version")
+	if near && !cmd.HasParent() { // not a registered flag: see expandVersionFlag
+		found["--version"] = mistakes
+	}
 	return fmt.Errorf("unknown flag %s%s", typed, found.question())
 }
 

@@ -1,6 +1,7 @@
 package cli_test
 
 import (
+	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"regexp"
@@ -95,6 +96,7 @@ func TestUsageErrorsNameTheRemedy(t *testing.T) {
 		"account open --province a":  "did you mean --region?",
 		"obligation set --company a": "did you mean --entity?",
 		"status ---check":            "unknown flag ---check: did you mean --check?",
+		"--verison":                  "did you mean --version?",
 		"status --watch --check":     "--check and --watch cannot be combined",
 		"web --tls-cert a":           "give --tls-cert and --tls-key together",
 		"ccer compute CCER-01-002":   "give --table or --value",
@@ -155,6 +157,19 @@ func TestWrongPortIsExplained(t *testing.T) {
 	r := clitest.Run("status", "--api", "127.0.0.1:1,http://127.0.0.1:1")
 	if !strings.Contains(r.Out, "http://127.0.0.1:1: this is a URL") {
 		t.Errorf("a URL in a list: %+v", r)
+	}
+}
+
+func TestBadAddressInAListGetsAWarning(t *testing.T) {
+	t.Parallel()
+	for _, bad := range []string{"http://127.0.0.1:7091", " 127.0.0.1:7072", "7072", ""} {
+		r := clitest.Run("config", "check", "--api", "127.0.0.1:7071,"+bad)
+		if r.Code != exit.Done || !strings.Contains(r.Err, fmt.Sprintf("warning: --api has %q", bad)) {
+			t.Errorf("%q: exit code %d: %s", bad, r.Code, r.Err)
+		}
+	}
+	if r := clitest.Run("config", "check", "--api", "wuhan-1=10.0.0.1:7071,[::1]:7071,ledger.example"); r.Err != "" {
+		t.Errorf("valid addresses: %s", r.Err)
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"carbonledger/cli/exit"
+	"carbonledger/cli/internal/parse"
 	"carbonledger/cli/terminal"
 	"carbonledger/genesis"
 	"carbonledger/internal/textfile"
@@ -127,8 +128,7 @@ func (g *Flags) ClientConfig(cmd *cobra.Command, a Identity) (api.ClientConfig, 
 // CheckAPI refuses an --api that has only URLs, or ports without a host. One valid address is enough, because the
 // client fails over to it.
 func (g *Flags) CheckAPI() error {
-	isAddress := func(s string) bool { return !strings.Contains(s, "/") && strings.Trim(s, "0123456789") != "" }
-	if len(g.API) == 0 || slices.ContainsFunc(g.API, isAddress) {
+	if len(g.API) == 0 || slices.ContainsFunc(g.API, parse.IsAddress) {
 		return nil
 	}
 	return exit.Usage(fmt.Errorf("--api takes the gRPC HOST:PORT of a node, such as 127.0.0.1:7071, not %q", g.API[0]))
