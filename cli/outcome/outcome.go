@@ -43,15 +43,19 @@ var nextCommands = map[tx.Reason]bilingual.Text{
 		EN: `the province sets it with "obligation set" after "verification record", or with "emission confirm"`},
 	tx.DiffersFromVerified: {ZH: "核查排放量（verification record或emission confirm）可用query verifications查询",
 		EN: `"query verifications" shows what "verification record" or "emission confirm" has recorded`},
-	tx.NotThroughProvince: {ZH: "请用--to PROVINCE --beneficiary COMPANY发放，再释放给单位（transfer-by-law --kind release）",
-		EN: `give --to PROVINCE --beneficiary COMPANY, and later use "transfer-by-law --kind release"`},
 	tx.NotBusinessDay: {ZH: "周末（含调休工作日）和节假日均不交易，请选择交易日（query calendar）",
 		EN: `holidays and weekends never trade, not even working weekends: choose a trading day ("query calendar")`},
-	tx.DayNotOpen: {ZH: "交易日由交易机构（day open）或账本时钟开市，周末不开市；上一交易日须已对账",
-		EN: `the exchange ("day open") or the ledger's clock opens it once the last one is reconciled, ` +
-			`but never at weekends (Beijing time)`},
-	tx.BadProof: {ZH: "持有证明只对一个网络和一个参与方有效，请重新运行keys prove",
-		EN: `a proof holds for one network and one party: run "keys prove" again with that --genesis and --party`},
+	tx.DayNotOpen: {ZH: "上一交易日对账后，由账本时钟在交易时段开市（query books），未启用时由交易机构开市（day open）；" +
+		"周末不开市，如需随时演练请用practice start",
+		EN: `once the last one is reconciled, the ledger's clock opens it for the hours in "query books", or the ` +
+			`exchange does where it runs the day; weekends (Beijing time) never trade: ` +
+			`to rehearse at any time, use "practice start"`},
+	tx.OutsideHours: {ZH: "交易时段见参数hours.*（query parameters），均为北京时间",
+		EN: `the parameters hours.* set the hours, in Beijing time: "query parameters" shows them`},
+	tx.BetterPriceStands: {ZH: "请用order take摘牌", EN: `use "order take", which chooses the best orders`},
+	tx.BadStatement: {ZH: "交易机构填写--trades、--tonnes、--yuan，配额市场还须为每个品种填写--tradable；银行只填写--money",
+		EN: `an exchange gives --trades, --tonnes and --yuan, and for allowances --tradable for every instrument; ` +
+			`a bank gives only --money`},
 	tx.WrongEngine: {ZH: "参数engine.*的值为ledger时由账本办理（如order place），" +
 		"否则由交易机构办理（如order sign）；生态环境部可自次日起更改",
 		EN: `where an engine.* parameter is "ledger", the ledger does it (such as "order place"), and otherwise the ` +
@@ -72,10 +76,11 @@ func explain(r *tx.Rejection) bilingual.Text {
 		return bilingual.New("%v；%v", "%v; %v", text, next)
 	}
 	if r.Reason == tx.InsufficientHolding && strings.Contains(r.Subject, "CEA") { // the desk has its own advice
-		return bilingual.New("%v；单位的配额可能在其另一持仓中（holding move），或仍在省级账户中，"+
+		return bilingual.New("%v；当日买入的配额收盘后才交收；单位的配额也可能在其另一持仓中（holding move），或仍在省级账户中，"+
 			"须由注册登记机构释放（transfer-by-law --kind release）或从该账户清缴（force-surrender）",
-			`%v; a company's units may be in its other holding ("holding move"), or still in its province's account, from which `+
-				`the registry releases them ("transfer-by-law --kind release") or surrenders them ("force-surrender")`, text)
+			`%v; purchases are delivered at the day's close, and a company's units may be in its other holding `+
+				`("holding move"), or still in its province's account, from which the registry releases them `+
+				`("transfer-by-law --kind release") or surrenders them ("force-surrender")`, text)
 	}
 	return text
 }
