@@ -192,7 +192,8 @@ func (p *practice) task(s seat, person int) desk.PracticeTask {
 		case screen != "":
 			m.Links = []page.Link{{Text: l.T("开始办理", "Start the task"), Href: root + screen}}
 		case s.party != operatorSeat:
-			m.Lines = []string{l.T("办结之前，此任务列在下方的事项中。", "Until it is done, the task is listed below.")}
+			m.Lines = []string{l.T("请从下方的事项开始办理。办结后本提示仍会保留。",
+				"Start from the list below. This box stays after you have finished.")}
 		}
 		if person == 1 || s.party == ccerdemo.PracticeRegulator {
 			m.Links = append(m.Links, p.taskAids(s.party, l, root)...)

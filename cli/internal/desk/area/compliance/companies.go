@@ -73,7 +73,8 @@ func riskFigures(v *core.Visit, year tx.Year, s riskSummary) page.Figures {
 	return page.Figures{
 		{Label: v.T("%v年度已足额单位", "Fulfilled for %v", year), Value: v.Show(s.fulfilled),
 			Note: v.T("共%v家", "of %v companies", s.companies)},
-		{Label: v.T("已足额申请、待审核的单位", "Applied in full, awaiting approval"), Value: v.Show(s.applied)},
+		{Label: v.T("已足额申请、待审核的单位", "Applied in full, awaiting approval"), Value: v.Show(s.applied),
+			Note: v.T("%v年度", "For %v", year)},
 		{Label: v.T("尚未足额申请的单位", "Yet to apply in full"), Value: v.Show(s.open()), Note: due},
 		short,
 	}
