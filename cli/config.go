@@ -138,7 +138,8 @@ func (c *configuration) warnOfBadAddresses(cmd *cobra.Command) {
 	}
 	for _, entry := range c.API {
 		if !parse.IsAddress(entry) {
-			cmd.PrintErrf("carbonledger: warning: --api has %q, which is not a gRPC HOST:PORT: correct or remove it\n", entry)
+			cmd.PrintErrf("carbonledger: warning: --api has %q (from the %s), which is not a gRPC HOST:PORT: correct it\n",
+				entry, c.sources["api"])
 		}
 	}
 }

@@ -162,13 +162,15 @@ func TestWrongPortIsExplained(t *testing.T) {
 
 func TestBadAddressInAListGetsAWarning(t *testing.T) {
 	t.Parallel()
-	for _, bad := range []string{"http://127.0.0.1:7091", " 127.0.0.1:7072", "7072", ""} {
+	for _, bad := range []string{
+		"http://127.0.0.1:7091", " 127.0.0.1:7072", "7072", "", "wuhan-2=7072", "a:7072;b:7073", "a:7072，b:7073",
+	} {
 		r := clitest.Run("config", "check", "--api", "127.0.0.1:7071,"+bad)
-		if r.Code != exit.Done || !strings.Contains(r.Err, fmt.Sprintf("warning: --api has %q", bad)) {
+		if r.Code != exit.Done || !strings.Contains(r.Err, fmt.Sprintf("warning: --api has %q (from the flag)", bad)) {
 			t.Errorf("%q: exit code %d: %s", bad, r.Code, r.Err)
 		}
 	}
-	if r := clitest.Run("config", "check", "--api", "wuhan-1=10.0.0.1:7071,[::1]:7071,ledger.example"); r.Err != "" {
+	if r := clitest.Run("config", "check", "--api", "node 1=10.0.0.1:7071,[::1]:7071,ledger.example"); r.Err != "" {
 		t.Errorf("valid addresses: %s", r.Err)
 	}
 }

@@ -125,7 +125,7 @@ func (g *Flags) ClientConfig(cmd *cobra.Command, a Identity) (api.ClientConfig, 
 	return c, nil
 }
 
-// CheckAPI refuses an --api that has only URLs, or ports without a host. One valid address is enough, because the
+// CheckAPI refuses an --api in which no entry can be an address. One valid address is enough, because the
 // client fails over to it.
 func (g *Flags) CheckAPI() error {
 	if len(g.API) == 0 || slices.ContainsFunc(g.API, parse.IsAddress) {

@@ -2,7 +2,9 @@ package parse
 
 import "strings"
 
-// IsAddress reports whether an entry of --api could name a node. A URL, a port alone or a text with a space cannot.
-func IsAddress(s string) bool {
-	return !strings.ContainsAny(s, "/ ") && strings.Trim(s, "0123456789") != ""
+// IsAddress reports whether an entry of --api, [NAME=]HOST:PORT, could reach a node. A URL, a port alone, and a text
+// with a space or a wrong separator cannot.
+func IsAddress(entry string) bool {
+	address := entry[strings.IndexByte(entry, '=')+1:]
+	return !strings.ContainsAny(address, "/ ;，；、：") && strings.Trim(address, "0123456789") != ""
 }
