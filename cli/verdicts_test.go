@@ -115,7 +115,7 @@ func TestReconcileReportsBreaks(t *testing.T) {
 	for _, money := range []string{"7", "0"} {
 		s.Does("bank", "day", "state", day, "--money", money)
 		r := clitest.Run(s.As("registry", "day", "reconcile", day, "--yes", "--pending", t.TempDir())...)
-		warned := strings.Contains(r.Err, day+" is NOT reconciled: money: bank 700, ledger 0")
+		warned := strings.Contains(r.Err, day+" is NOT reconciled: money: bank 700, ledger 0 (money is in fen)")
 		if r.Code != 0 || warned != (money != "0") || !warned && strings.Contains(r.Err, "warning") {
 			t.Errorf("the bank states %s yuan: %+v", money, r)
 		}

@@ -35,7 +35,7 @@ By default, vintages from 2025 on go to the province first: give --to PROVINCE, 
 	}
 	f := cmd.Flags()
 	f.StringVar(&stage, "stage", "", choice.Stages.String())
-	f.StringVar(&o.To, "to", "", "ID of the receiving company, or of its province for a differentiated allocation")
+	f.StringVar(&o.To, "to", "", "ID of the receiving company, or of its province (with --tonnes, add --beneficiary)")
 	f.StringVar(&o.Beneficiary, "beneficiary", "", "company on whose behalf the province receives them")
 	f.StringVar(&o.Instrument, "instrument", "", "vintage, such as CEA23")
 	f.Var(amount.SignedTonnesFlag(&o.Tonnes), "tonnes", "whole tonnes; an adjustment may be negative: --tonnes=-200")

@@ -174,7 +174,8 @@ func warnOfBreaks(cmd *cobra.Command, c *api.Client, r *tx.Receipt, operations [
 		if breaks, err := breaksOf(ctx, c, r, day); err != nil {
 			notify(cmd, `carbonledger: warning: could not read whether %s is reconciled: see "query settlement": %v`, day, err)
 		} else if len(breaks) > 0 {
-			notify(cmd, "carbonledger: warning: %s is NOT reconciled: %s", day, strings.Join(breaks, "; "))
+			// The differences are recorded in the state, so their text cannot gain a unit.
+			notify(cmd, "carbonledger: warning: %s is NOT reconciled: %s (money is in fen)", day, strings.Join(breaks, "; "))
 		}
 	}
 }

@@ -159,8 +159,8 @@ encrypted to each validator. For a key in HSMs, give --log-key instead.
 By default an outside exchange runs the trading day and matches orders ("day open", "order sign").
 For the ledger to do both ("order place"), add --parameter engine.day=ledger and
 --parameter engine.listed=ledger. Nothing trades at weekends or outside trading hours: to
-rehearse at any time, use "practice start", or --clock script with a timekeeper party and
-a --chain-id that begins with script-. A compliance year also needs a province, a verification
+rehearse at any time, use "practice start quickstart", or --clock script with a timekeeper party
+and a --chain-id that begins with script-. A compliance year also needs a province, a verification
 body and a bank, which can be founders or get their accounts later.
 
 The document, or its copy in the bundle, can be edited until its hash is agreed.`,

@@ -40,20 +40,26 @@ func Rejection(r *tx.Rejection) string { return explain(r).String() }
 var nextCommands = map[tx.Reason]bilingual.Text{
 	tx.NoObligation: {ZH: "须先有核查结果（verification record），" +
 		"再由省级主管部门核定（obligation set或emission confirm）",
-		EN: `the province sets it with "obligation set" after "verification record", or with "emission confirm"`},
+		EN: `the province sets it with "obligation set" after a verification body's "verification record", ` +
+			`or with "emission confirm"`},
 	tx.DiffersFromVerified: {ZH: "核查排放量（verification record或emission confirm）可用query verifications查询",
 		EN: `"query verifications" shows what "verification record" or "emission confirm" has recorded`},
 	tx.NotBusinessDay: {ZH: "周末（含调休工作日）和节假日均不交易，请选择交易日（query calendar）",
 		EN: `holidays and weekends never trade, not even working weekends: choose a trading day ("query calendar")`},
-	tx.DayNotOpen: {ZH: "上一交易日对账后，由账本时钟在交易时段开市（query books），未启用时由交易机构开市（day open）；" +
-		"周末不开市，如需随时演练请用practice start",
+	tx.DayNotOpen: {ZH: "上一交易日对账后，由账本时钟在交易时段开市（query books），" +
+		"未启用时由交易机构开市（day open）；周末不开市，" +
+		"如需随时演练，请在空目录中运行practice start quickstart",
 		EN: `once the last one is reconciled, the ledger's clock opens it for the hours in "query books", or the ` +
-			`exchange does where it runs the day; weekends (Beijing time) never trade: ` +
-			`to rehearse at any time, use "practice start"`},
-	tx.OutsideHours: {ZH: "交易时段见参数hours.*（query parameters），均为北京时间",
-		EN: `the parameters hours.* set the hours, in Beijing time: "query parameters" shows them`},
-	tx.BetterPriceStands: {ZH: "请用order take摘牌", EN: `use "order take", which chooses the best orders`},
-	tx.BadStatement: {ZH: "交易机构填写--trades、--tonnes、--yuan，配额市场还须为每个品种填写--tradable；银行只填写--money",
+			`exchange does ("day open") where it runs the day; weekends (Beijing time) never trade: ` +
+			`to rehearse at any time, run "practice start quickstart" in an empty directory`},
+	tx.OutsideHours: {ZH: "交易时段（北京时间）见参数hours.*（query parameters），" +
+		"竞价场次另有各自的时段（query session）",
+		EN: `the parameters hours.* set the hours in Beijing time ("query parameters"), ` +
+			`and a session has its own slot ("query session")`},
+	tx.BetterPriceStands: {ZH: "请用order take摘牌（不加--pick）；属本单位的申报请先撤单",
+		EN: `use "order take" without --pick, or withdraw that order if it is your own`},
+	tx.BadStatement: {ZH: "交易机构填写--trades、--tonnes、--yuan，" +
+		"配额市场还须为每个品种填写--tradable；银行只填写--money",
 		EN: `an exchange gives --trades, --tonnes and --yuan, and for allowances --tradable for every instrument; ` +
 			`a bank gives only --money`},
 	tx.WrongEngine: {ZH: "参数engine.*的值为ledger时由账本办理（如order place），" +
@@ -76,7 +82,8 @@ func explain(r *tx.Rejection) bilingual.Text {
 		return bilingual.New("%v；%v", "%v; %v", text, next)
 	}
 	if r.Reason == tx.InsufficientHolding && strings.Contains(r.Subject, "CEA") { // the desk has its own advice
-		return bilingual.New("%v；当日买入的配额收盘后才交收；单位的配额也可能在其另一持仓中（holding move），或仍在省级账户中，"+
+		return bilingual.New("%v；当日买入的配额收盘后才交收；"+
+			"单位的配额也可能在其另一持仓中（holding move），或仍在省级账户中，"+
 			"须由注册登记机构释放（transfer-by-law --kind release）或从该账户清缴（force-surrender）",
 			`%v; purchases are delivered at the day's close, and a company's units may be in its other holding `+
 				`("holding move"), or still in its province's account, from which the registry releases them `+

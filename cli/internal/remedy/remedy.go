@@ -44,10 +44,11 @@ var bySubject = []struct {
 		"this is beyond your limits, so a colleague with the right to approve must sign too"},
 	{tx.InsufficientHolding, "CCER.", "已锁定、质押、冻结或尚未交收的数量不计入",
 		"tonnes that are locked in orders, pledged, frozen or not yet delivered do not count"},
-	{tx.NotThroughProvince, "", "请先发放至省级账户（--to PROVINCE，单笔发放另加--beneficiary COMPANY），再释放给单位",
-		`issue them with --to PROVINCE (beside --tonnes, add --beneficiary COMPANY), ` +
+	{tx.NotThroughProvince, "", "请先发放至省级账户（--to PROVINCE，单笔发放另加--beneficiary COMPANY），" +
+		"再释放给单位（transfer-by-law --kind release）",
+		`issue them with --to PROVINCE (with --tonnes, add --beneficiary COMPANY), ` +
 			`and later use "transfer-by-law --kind release"`},
-	{tx.BadProof, "", "持有证明只对一个网络和一个参与方有效，请密钥持有人重新生成",
+	{tx.BadProof, "", "持有证明只对一个网络和一个参与方有效，请密钥持有人重新生成（keys prove）",
 		`a proof holds for one network and one party: have the key's holder run "keys prove" with that --genesis and --party`},
 	{tx.DutyFirst, " of ", "该单位足额清缴后方可办理；代持的配额请以强制履约从省级账户清缴",
 		`the obligation must be covered first; "force-surrender" covers it with what the province holds`},
