@@ -77,7 +77,11 @@ func (c *configuration) checkConfig(cmd *cobra.Command) error {
 		if !ok {
 			from = fromDefault
 		}
-		note(f.Name, strings.Trim(f.Value.String(), "[]"), from)
+		value := f.Value.String()
+		if list, ok := f.Value.(pflag.SliceValue); ok {
+			value = strings.Join(list.GetSlice(), ",")
+		}
+		note(f.Name, value, from)
 	})
 	for _, s := range c.file.all {
 		if cmd.Root().PersistentFlags().Lookup(s.name) != nil {

@@ -164,15 +164,24 @@ func TestBadAddressInAListGetsAWarning(t *testing.T) {
 	t.Parallel()
 	for _, bad := range []string{
 		"http://127.0.0.1:7091", " 127.0.0.1:7072", "7072", "", "wuhan-2=7072", "a:7072;b:7073", "a:7072，b:7073",
+		"a:7072;wuhan-3=b:7073",
 	} {
 		r := clitest.Run("config", "check", "--api", "127.0.0.1:7071,"+bad)
 		if r.Code != exit.Done || !strings.Contains(r.Err, fmt.Sprintf("warning: --api has %q (from the flag)", bad)) {
 			t.Errorf("%q: exit code %d: %s", bad, r.Code, r.Err)
 		}
 	}
-	if r := clitest.Run("config", "check", "--api", "node 1=10.0.0.1:7071,[::1]:7071,ledger.example"); r.Err != "" {
-		t.Errorf("valid addresses: %s", r.Err)
+	const valid = "[::1]:7071,node 1=10.0.0.1:7071,ledger.example"
+	if r := clitest.Run("config", "check", "--api", valid); r.Err != "" || !strings.Contains(r.Out, valid) {
+		t.Errorf("valid addresses: %+v", r)
 	}
+	clitest.MustFail(t, exit.BadUsage, "with an ASCII comma", "config", "check", "--api", "a:7072，b:7073")
+}
+
+func TestTakingOnAClosedDayNamesTheNextStep(t *testing.T) {
+	t.Parallel()
+	m := newMarket(t)
+	m.fails("entity-2", "order take CEA23 buy 10 --up-to 80.00 --day 2024-01-06", exit.Failed, `"query books"`)
 }
 
 func TestRolesByTheManualsWords(t *testing.T) {

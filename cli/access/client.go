@@ -131,7 +131,8 @@ func (g *Flags) CheckAPI() error {
 	if len(g.API) == 0 || slices.ContainsFunc(g.API, parse.IsAddress) {
 		return nil
 	}
-	return exit.Usage(fmt.Errorf("--api takes the gRPC HOST:PORT of a node, such as 127.0.0.1:7071, not %q", g.API[0]))
+	return exit.Usage(fmt.Errorf("--api takes the gRPC HOST:PORT of a node, such as 127.0.0.1:7071, not %q; "+
+		"separate several with an ASCII comma", g.API[0]))
 }
 
 // Trust is whom to believe. The validators are read only where TLS is spoken.

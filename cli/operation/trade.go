@@ -169,7 +169,9 @@ func (s *Signing) planTaking(cmd *cobra.Command, t *terms, limit tx.Fen, partial
 	switch {
 	case err != nil:
 	case plan.Day != t.day:
-		s.obstacle = fmt.Errorf("trading on %s is not open: nothing was signed", t.day)
+		s.obstacle = fmt.Errorf(`trading on %s is not open: nothing was signed; "query books" shows the hours and any day `+
+			`that keeps the market shut; weekends (Beijing time) never trade: `+
+			`to rehearse at any time, run "practice start quickstart" in an empty directory`, t.day)
 	case plan.Tonnes == 0:
 		s.obstacle = fmt.Errorf(`the book has no order at %s or better: nothing was signed; `+
 			`see "query board %s", or use "order place"`, limit, t.instrument)

@@ -43,7 +43,7 @@ var nextCommands = map[tx.Reason]bilingual.Text{
 		EN: `the province sets it with "obligation set" after a verification body's "verification record", ` +
 			`or with "emission confirm"`},
 	tx.DiffersFromVerified: {ZH: "核查排放量（verification record或emission confirm）可用query verifications查询",
-		EN: `"query verifications" shows what "verification record" or "emission confirm" has recorded`},
+		EN: `"query verifications YEAR" shows what "verification record" or "emission confirm" has recorded`},
 	tx.NotBusinessDay: {ZH: "周末（含调休工作日）和节假日均不交易，请选择交易日（query calendar）",
 		EN: `holidays and weekends never trade, not even working weekends: choose a trading day ("query calendar")`},
 	tx.DayNotOpen: {ZH: "上一交易日对账后，由账本时钟在交易时段开市（query books），" +
