@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"carbonledger/cli/clitest"
 	"carbonledger/cli/internal/documents"
@@ -117,7 +118,9 @@ func (w world) contains(got, want string) {
 }
 
 func (w world) client(party string) inbox.Client {
-	return inbox.Client{Service: documents.Client{URLs: []string{w.service.URL}}.As(w.Domain, party, w.key(party)), Domain: w.Domain}
+	// The service delays a caller in proportion to the elapsed time of its work, which parallel tests can multiply.
+	service := documents.Client{URLs: []string{w.service.URL}, Patience: 10 * time.Minute}
+	return inbox.Client{Service: service.As(w.Domain, party, w.key(party)), Domain: w.Domain}
 }
 
 const (
