@@ -105,7 +105,7 @@ func TestCompletion(t *testing.T) {
 }
 
 func TestVersion(t *testing.T) {
-	if out := clitest.MustRun(t, "version", "--json"); !strings.Contains(out, `"protocol_version":5`) || !strings.Contains(out, `"go":"go1.`) {
+	if out := clitest.MustRun(t, "version", "--json"); !strings.Contains(out, `"protocol_version":6`) || !strings.Contains(out, `"go":"go1.`) {
 		t.Errorf("version prints %s", out)
 	}
 }

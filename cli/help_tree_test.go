@@ -1,8 +1,6 @@
 package cli_test
 
 import (
-	"os"
-	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
@@ -47,34 +45,6 @@ func TestHelpGroupsLongLists(t *testing.T) {
 		}
 		if section(page, "Global Flags") != "" {
 			t.Errorf("%s lists the global flags", cmd.CommandPath())
-		}
-	}
-}
-
-// TestPipedHelpOmitsFewReleasedFlags: the compatibility check of release binaries tries at most 100 commands and flags that
-// the help omits, and reports any further one as removed. Each grouped page uses one try for every global flag.
-func TestPipedHelpOmitsFewReleasedFlags(t *testing.T) {
-	const limit = 80 // leaves room for hidden aliases
-	files, err := filepath.Glob("../test/compat/testdata/*/surface/cli.txt")
-	if err != nil || len(files) == 0 {
-		t.Fatalf("no released commands found: %v", err)
-	}
-	commands := listedCommands()
-	for _, file := range files {
-		released, err := os.ReadFile(file)
-		if err != nil {
-			t.Fatal(err)
-		}
-		omitted := 0
-		for _, cmd := range commands {
-			cmd.Root().PersistentFlags().VisitAll(func(f *pflag.Flag) {
-				if len(cmd.Groups()) > 0 && strings.Contains(string(released), cmd.CommandPath()+" --"+f.Name+"\n") {
-					omitted++
-				}
-			})
-		}
-		if omitted > limit {
-			t.Errorf("the help omits %d flags of %s, want at most %d", omitted, file, limit)
 		}
 	}
 }

@@ -162,7 +162,7 @@ func TestRevisedDefault(t *testing.T) {
 }
 
 // lastReleasedVersion is the newest protocol version that a release has closed.
-const lastReleasedVersion = 4
+const lastReleasedVersion = 5
 
 // firstNewRange is the first key range that protocol version 1 does not use.
 const firstNewRange = 0x3a

@@ -11,10 +11,10 @@ import (
 
 // firstOperations maps each protocol version to the field number, in the message Operation, of the first operation that
 // the version added.
-var firstOperations = []int{1: 1, 2: 63, 3: 118, 4: 148, 5: 155}
+var firstOperations = []int{1: 1, 2: 63, 3: 118, 4: 148, 5: 155, 6: 155}
 
 // firstSectors maps each protocol version to the Sector value at which the sectors added by that version begin.
-var firstSectors = []int32{1: 1, 2: 5, 3: 5, 4: 5, 5: 5}
+var firstSectors = []int32{1: 1, 2: 5, 3: 5, 4: 5, 5: 5, 6: 11}
 
 // additions is the version table: what each protocol version added to the messages and enumerations of version 1.
 // A field is listed as "Message.field_name" and an enumeration value as "Enum.VALUE_NAME". The entry of an operation or a

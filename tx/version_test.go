@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
 
@@ -13,11 +14,14 @@ import (
 
 const protoPackage = "carbonledger.tx.v1"
 
-// releases are the frozen sets of test/compat, by the protocol version that each closed.
-var releases = map[uint32]string{1: "e3f1a5c", 2: "4f746d7", 3: "0e068f1e", 4: "994735b3"}
+// release is the newest frozen set of test/compat, and releasedVersion the protocol version that it closed.
+const (
+	release         = "5d08354b"
+	releasedVersion = 5
+)
 
-// releasedNames reads the messages, enumerations, fields and values of a release: "Name" and "Name NUMBER".
-func releasedNames(t *testing.T, release string) map[string]bool {
+// releasedNames reads the messages, enumerations, fields and values of the release: "Name" and "Name NUMBER".
+func releasedNames(t *testing.T) map[string]bool {
 	text, err := os.ReadFile("../test/compat/testdata/" + release + "/surface/proto.txt")
 	if err != nil {
 		t.Fatal(err)
@@ -89,27 +93,46 @@ func unreleased(released map[string]bool, types map[string]protoreflect.Descript
 	return names
 }
 
-// TestVersionTableIsComplete fails for anything that a transaction can contain, unless the version table gives it the
-// first protocol version whose release has it, or one after the last release.
+// TestVersionTableIsComplete fails for anything that a transaction can contain and the release lacks, unless the
+// version table gives it the next protocol version.
 func TestVersionTableIsComplete(t *testing.T) {
-	// lacking is, for each addition, the newest released version that lacks it.
-	lacking := map[string]uint32{}
-	for version, release := range releases {
-		released := releasedNames(t, release)
-		for _, name := range unreleased(released, descriptorsFrom(t, "Body", "OrderBody")) {
-			lacking[name] = max(lacking[name], version)
-		}
-		checkUngated(t, released)
-	}
-	for name, version := range lacking {
-		if additions[name] != version+1 {
+	released := releasedNames(t)
+	added := unreleased(released, descriptorsFrom(t, "Body", "OrderBody"))
+	for _, name := range added {
+		if additions[name] != releasedVersion+1 {
 			t.Errorf("%s is not in protocol version %d: give it version %d in version.go; "+
-				"an operation gets its version from its number and firstOperations", name, version, version+1)
+				"an operation gets its version from its number and firstOperations", name, releasedVersion, releasedVersion+1)
 		}
 	}
-	for name := range additions {
-		if lacking[name] == 0 {
+	for name, version := range additions {
+		if version > releasedVersion && !slices.Contains(added, name) {
 			t.Errorf("the version table lists %s, which is not an addition to what a transaction can contain", name)
+		}
+	}
+	checkUngated(t, released)
+}
+
+// TestReleasedAdditions pins the version table's entries of each released version. A release only adds lines to the file.
+func TestReleasedAdditions(t *testing.T) {
+	text, err := os.ReadFile("testdata/additions.txt")
+	if err != nil {
+		t.Fatal(err)
+	}
+	pinned := strings.Split(strings.TrimSpace(string(text)), "\n")
+	var lines []string
+	for name, version := range additions {
+		if version <= releasedVersion {
+			lines = append(lines, fmt.Sprint(version, " ", name))
+		}
+	}
+	for _, line := range lines {
+		if !slices.Contains(pinned, line) {
+			t.Errorf("testdata/additions.txt lacks this entry of a released version: %s", line)
+		}
+	}
+	for _, line := range pinned {
+		if !slices.Contains(lines, line) {
+			t.Errorf("the version table has lost: %s", line)
 		}
 	}
 }
@@ -131,12 +154,7 @@ func checkUngated(t *testing.T, released map[string]bool) {
 // TestAddedFieldsAreOptional: a message field that is not a pointer is always encoded, which would change the bytes
 // of old transactions and records.
 func TestAddedFieldsAreOptional(t *testing.T) {
-	for _, release := range releases {
-		checkOptional(t, releasedNames(t, release))
-	}
-}
-
-func checkOptional(t *testing.T, released map[string]bool) {
+	released := releasedNames(t)
 	for name := range released {
 		message := gogoproto.MessageType(protoPackage + "." + name)
 		if message == nil {

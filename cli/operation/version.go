@@ -28,8 +28,8 @@ not ready. A majority must be ready. A voter excluded with --without stops on th
 until it is upgraded. To cancel before that day, set the current version without --from.
 Versions are activated one at a time, and none can be skipped.
 Before signing, the command names the releases that must be replaced before that day.`,
-		Example: "  carbonledger protocol set 5 --from 2027-03-02 --cosign ministry-2.key" + asParty("ministry") +
-			"\n  carbonledger protocol set 4 --cosign ministry-2.key" + asParty("ministry"),
+		Example: "  carbonledger protocol set 6 --from 2027-03-02 --cosign ministry-2.key" + asParty("ministry") +
+			"\n  carbonledger protocol set 5 --cosign ministry-2.key" + asParty("ministry"),
 		Args: cobra.ExactArgs(1),
 	}
 	s.AddFlags(cmd)

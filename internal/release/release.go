@@ -19,14 +19,13 @@ import (
 const (
 	// Format3 is the last release with state format 3. Its ledgers are migrated, not upgraded.
 	Format3 = "f66bc66"
-	// Version1 is the release that fixed protocol version 1.
+
+	// Each of these is the release that closed the protocol version of its name.
 	Version1 = "e3f1a5c"
-	// Version2 is the release that fixed protocol version 2.
 	Version2 = "4f746d7"
-	// Version3 is the release that fixed protocol version 3.
 	Version3 = "0e068f1e"
-	// Version4 is the release that fixed protocol version 4.
 	Version4 = "994735b3"
+	Version5 = "5d08354b"
 )
 
 // Checkout writes the files of a commit into dir. The repository is the one that contains the

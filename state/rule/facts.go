@@ -58,6 +58,6 @@ const (
 )
 
 // ProtocolVersion is the newest rule set that this program knows.
-const ProtocolVersion = 5
+const ProtocolVersion = 6
 
 const DayLength tx.Instant = 24 * 60 * 60 * 1000

@@ -151,10 +151,10 @@ func onePerson(t *testing.T, n *process.Network) {
 	alone("ministry", "validator", "remove", n.Validators[2].Name).Want(3, missing)
 	alone("registry", "key", "recover", "ministry", "--document", "D", "--proven", proven(n, "ministry"), "--cosign", n.KeyFile("registry-2"), "--cosign", n.KeyFile("ministry")).
 		Want(3, "MISSING_COSIGNATURE", "operation 1: exchange")
-	n.As("ministry", "protocol", "set", "6", "--from", "2099-01-01", "--yes").Want(1, "do not know protocol version 6", n.Validators[0].Name+" (knows 5)")
+	n.As("ministry", "protocol", "set", "7", "--from", "2099-01-01", "--yes").Want(1, "do not know protocol version 7", n.Validators[0].Name+" (knows 6)")
 	// Who goes around the command is refused by the ledger.
 	raw, err := tx.NewTransaction(n.Founding.Hash, &tx.Body{ChainId: n.Founding.ChainID, Party: "ministry", Reference: "v2", Operations: []tx.Operation{
-		{Operation: &tx.Operation_SetProtocolVersion{SetProtocolVersion: &tx.SetProtocolVersion{Version: 6, From: 20990101}}},
+		{Operation: &tx.Operation_SetProtocolVersion{SetProtocolVersion: &tx.SetProtocolVersion{Version: 7, From: 20990101}}},
 	}}, n.Keys("ministry")...)
 	if err != nil {
 		t.Fatal(err)

@@ -41,7 +41,7 @@ func TestWords(t *testing.T) {
 		process.Run(t, c.args...).Want(2, "carbonledger: ", c.says, "--help")
 	}
 	v := process.Run(t, "version", "--json").Want(0).JSON()
-	if v["version"] == "" || v["protocol_version"] != float64(5) || !strings.HasPrefix(v["go"].(string), "go1.") || v["platform"] == "" {
+	if v["version"] == "" || v["protocol_version"] != float64(6) || !strings.HasPrefix(v["go"].(string), "go1.") || v["platform"] == "" {
 		t.Errorf("version --json prints %v", v)
 	}
 }

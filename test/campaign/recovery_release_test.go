@@ -66,16 +66,16 @@ func TestRecoveryAcrossReleases(t *testing.T) {
 		n.takes(v)
 	})
 
-	for name, programs := range map[string][2]string{"the survivor is upgraded": {current, earlier}, "the old validator is upgraded": {earlier, current}} {
+	for name, applier := range map[string]string{"a plan that was not applied": current, "a plan that was applied": earlier} {
 		scenario(name, []string{"Wuhan", "Shanghai"}, func(t *testing.T, n *network) {
 			on, old := n.Validators[0], n.Validators[1]
 			n.Kill(on, old)
 			r := n.planOnly(on)
-			n.use(programs[0])
+			n.use(applier)
 			n.apply(r, on)
+			n.use(current)
 			n.Start(on)
 			n.takes(on)
-			n.use(programs[1])
 			n.Launch(old)
 			old.Process().AwaitLog(retired)
 		})

@@ -40,21 +40,22 @@ var commonLists = []string{
 	"@auditor query reduction-holdings", "ccer sanctions",
 }
 
-// All networks have resting orders, bulk offers, sealed bids, an unsettled trade, a drawn allocation table and a CCER
-// design that waits for comments.
-var commonFinish = []string{
-	"@timekeeper clock set 2026-03-04T09:01:00+08:00",
-	"@@registry emission issue-table 2 --year 2025" + regionCosigns,
-	"@mill ccer retire R-4 --batch CCER.000001.2023 --tonnes 50 --for voluntary",
-	"@mill ccer comment 2 --comment files/values.csv",
-	"@owner ccer answer 2 --comment 1 --answer files/values.csv",
+// The networks of versions 2 to 4 have resting orders, bulk offers, sealed bids, an unsettled trade, a drawn allocation
+// table and a CCER design that waits for comments. tableAndDesign ends the last two, and then takes further steps.
+func tableAndDesign(further ...string) []string {
+	return append([]string{
+		"@@registry emission issue-table 2 --year 2025" + regionCosigns,
+		"@mill ccer retire R-4 --batch CCER.000001.2023 --tonnes 50 --for voluntary",
+		"@mill ccer comment 2 --comment files/values.csv",
+		"@owner ccer answer 2 --comment 1 --answer files/values.csv",
+	}, further...)
 }
 
 const moveAuctioned = "@mill holding move --instrument CEA24 --tonnes 20,000 --to registry" // won in the auction A-2
 
 var storedBusiness = []openBusiness{{
 	set: release.Version2, version: 2,
-	finish: []string{moveAuctioned},
+	finish: tableAndDesign(moveAuctioned),
 	newer: []string{ // its wind farm gets limits and a capacity, and keeps its credits
 		"@@ministry ccer set-limits CCER-01-002 --document L-1",
 		"@@ccer-registry ccer correct-project 1 --fact capacity_mw=400 --document C-1 --reason capacity " +
@@ -63,14 +64,14 @@ var storedBusiness = []openBusiness{{
 }, {
 	// It also has an extended day, resting CCER orders, fees, a pledge and a freeze of CCER, a merger and corrections.
 	set: release.Version3, version: 3,
-	finish: []string{
+	finish: tableAndDesign(
 		moveAuctioned,
 		"@@court unfreeze E-7 --tonnes 300",
 		"@@bank pledge release L-1",
 		"@@bank payment correct P-7 --of entity-1 --recorded 500,000.00 --yuan 50,000.00 --document V-5 --reason Again",
 		"@mill surrender --instrument CEA23 --tonnes 340,000 --year 2023 --application S-1",
 		"@@region application decide mill/S-1 --approve",
-	},
+	),
 	lists: []string{
 		"@auditor query pledges", "@auditor query freezes", "@auditor query obligations 2023", "query corrections",
 		"@exchange query fees --month 2026-03", "@ccer-exchange query fees --month 2026-03", "ccer serials",
@@ -91,18 +92,34 @@ var storedBusiness = []openBusiness{{
 		"stop registry auditor",
 	},
 	auditFlags: []string{"--refounding", "files/recovery/refounding.tx"},
-	finish: []string{
+	finish: tableAndDesign(
 		"@@court unfreeze E-7 --tonnes 300",
 		"@@bank pledge release L-1",
 		"@@exchange account restrict buyer --restriction none --document X-4",
 		"@mill surrender --instrument CEA23 --tonnes 600 --year 2023 --application S-2",
 		"@@region application decide mill/S-2 --approve",
 		"@@registry application decide entity-1/K-1 --approve",
-	},
+	),
 	lists: []string{
 		"@auditor query pledges", "@auditor query freezes", "@auditor query obligations 2023", "@auditor query supplements",
 		"@auditor query parties", "@exchange query fees --month 2026-03", "ccer serials",
 		"@auditor query carry-over entity-1",
+	},
+}, {
+	// It has a cap, an auction with bids and an announced one, resting orders, an unsettled trade, an application for
+	// carry-over, allocations that the province holds, and a paper mill that has filed one month.
+	set: release.Version5, version: 5,
+	finish: []string{
+		"@@registry application decide entity-1/J-4 --approve",
+		"@@registry transfer-by-law --kind release --from region --to entity-2 --instrument CEA25 --tonnes 150,000 " +
+			"--document HB-22" + regionCosigns,
+		"@plant holding move --instrument CEA25 --tonnes 31,003 --to registry", // won in the auctions
+		"@mill emission file month files/mill.csv --month 2",
+		announcing("A-4", 2025, 265_000+100_000-20_004), // what the cap left, and what A-2 did not sell
+	},
+	lists: []string{
+		"query instruments", "@auditor query lots", "@auditor query applications", "@auditor query carry-over entity-1",
+		"@mill emission evidence mill 2025 --month 2 --values",
 	},
 }}
 
@@ -130,7 +147,7 @@ func TestActivationWithOpenBusiness(t *testing.T) {
 func (b openBusiness) finishUnder(t *testing.T, version uint32) map[string]any {
 	n := unpack(t, filepath.Join("testdata", b.set))
 	n.Start(n.Validators...)
-	ask, steps := asking(t, n), slices.Concat(commonFinish, b.finish)
+	ask, steps := asking(t, n), slices.Concat([]string{"@timekeeper clock set 2026-03-04T09:01:00+08:00"}, b.finish)
 	if b.version >= 3 { // its clients upload files
 		n.step("documents", nil)
 	}

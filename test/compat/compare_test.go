@@ -31,6 +31,7 @@ var typeOnly = []string{
 var sentenceKeys = []string{
 	"operations", "order", "cut", "change", "result", "refusal", "outcome", "note", "warning", "label", "checked", "annex",
 	"signatures", "id_and_signatures", "closed_day", "to_close_of", "booked_signers_not_read", "finding", "data_of",
+	"not_included", "proven_by",
 }
 
 func placeholder(v any) string {
@@ -164,6 +165,47 @@ func loosen(v any, loose, only []string, key string) any {
 	return v
 }
 
+// removeKeys deletes keys from an answer, at any depth.
+func removeKeys(v any, keys []string) {
+	switch v := v.(type) {
+	case map[string]any:
+		maps.DeleteFunc(v, func(key string, _ any) bool { return slices.Contains(keys, key) })
+		for _, value := range v {
+			removeKeys(value, keys)
+		}
+	case []any:
+		for _, item := range v {
+			removeKeys(item, keys)
+		}
+	}
+}
+
+// selectKeys returns only these keys of an answer, or else of its JSON. "A/B" is the key B inside A.
+func selectKeys(answer map[string]any, keys []string) (map[string]any, error) {
+	selected := map[string]any{}
+	for _, key := range keys {
+		path := strings.Split(key, "/")
+		if _, ok := answer[key]; !ok {
+			path = slices.Insert(path, 0, "json")
+		}
+		from, to := answer, selected
+		for _, name := range path[:len(path)-1] {
+			if to[name] == nil {
+				to[name] = map[string]any{}
+			}
+			from, _ = from[name].(map[string]any)
+			to = to[name].(map[string]any)
+		}
+		name := path[len(path)-1]
+		value, ok := from[name]
+		if !ok {
+			return nil, fmt.Errorf("the answer has no key %s: %.300s", key, encode(answer))
+		}
+		to[name] = value
+	}
+	return selected, nil
+}
+
 // common is what two runs of one program agree on.
 func common(a, b any) any {
 	if reflect.DeepEqual(a, b) || a == placeholder(b) {
@@ -229,5 +271,20 @@ func TestRecordingKeepsOnlyWhatIsStable(t *testing.T) {
 	got = encode(loosen(first, typeOnly, []string{"height"}, ""))
 	if want := `{"height":3,"rows":["<some item>",{"a":"<number>"}],"said":"<string>","time":"<number>"}`; got != want {
 		t.Errorf("got %s, want %s", got, want)
+	}
+}
+
+func TestRecordingKeepsTheMarkedKeys(t *testing.T) {
+	answer := parse([]byte(`{"exit":0,"json":{"network":{"hash":"h","term":2},"rows":[{"a":1,"term":3}]}}`)).(map[string]any)
+	selected, err := selectKeys(answer, []string{"exit", "network/hash"})
+	if want := `{"exit":0,"json":{"network":{"hash":"h"}}}`; err != nil || encode(selected) != want {
+		t.Errorf("got %s and %v, want %s", encode(selected), err, want)
+	}
+	if _, err := selectKeys(answer, []string{"network/height"}); err == nil {
+		t.Error("a key that the answer lacks was selected")
+	}
+	removeKeys(answer, []string{"term"})
+	if want := `{"exit":0,"json":{"network":{"hash":"h"},"rows":[{"a":1}]}}`; encode(answer) != want {
+		t.Errorf("got %s, want %s", encode(answer), want)
 	}
 }

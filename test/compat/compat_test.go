@@ -42,15 +42,19 @@ type question struct {
 	title, line string
 	// words are the line without its mark.
 	words []string
-	// mark is "+" where lists may grow, and "~KEY,KEY" where only the types of other keys count.
+	// mark says what is recorded. With "+" lists may grow. With "~KEY,KEY" only the types of other keys count.
+	// "-KEY,KEY" leaves these keys out, and "=KEY,KEY" all others.
 	mark string
 }
 
 func (q *question) key() string { return q.title + ": " + q.line }
 
-// play takes the steps of a set in order and hands each question to ask.
+// play takes the steps of a set in order and hands each question to ask. Only the newest set has a surface, so the
+// others leave out the checks of that name.
 func play(t *testing.T, set string, ask func(*network, *question)) {
 	n, title := unpack(t, set), ""
+	_, err := os.Stat(filepath.Join(set, "surface"))
+	hasSurface := err == nil
 	for _, line := range lines(t, filepath.Join(set, "questions.txt")) {
 		q := question{title: title, line: line, words: strings.Fields(line)}
 		for i, word := range q.words {
@@ -60,10 +64,11 @@ func play(t *testing.T, set string, ask func(*network, *question)) {
 		case line == "" || line[0] == '#':
 		case strings.HasPrefix(line, "== "):
 			title = line[3:]
+		case strings.HasPrefix(title, "surface") && !hasSurface:
 		case line[0] == '!':
 			n.step(q.words[0][1:], q.words[1:])
 		default:
-			if line[0] == '+' || line[0] == '~' {
+			if strings.Contains("+~-=", line[:1]) {
 				q.mark, q.words = q.words[0], q.words[1:]
 			}
 			ask(n, &q)
@@ -77,14 +82,17 @@ func checkSet(t *testing.T, set string) {
 	corrections := readCorrections(t, set)
 	unneeded := maps.Clone(corrections)
 	play(t, set, func(n *network, q *question) {
+		var found, wrong []string
+		var stderr string
 		if q.words[0] == "SURFACE" {
-			checkSurface(n, q.words[1])
-			return
+			found = n.goneFrom(q.words[1])
+		} else {
+			var got map[string]any
+			got, stderr = n.answer(q.words)
+			found = differences(recorded[q.key()], got, q.mark == "+", "")
+			delete(unasked, q.key())
 		}
-		delete(unasked, q.key())
-		got, stderr := n.answer(q.words)
-		var wrong []string
-		for _, d := range differences(recorded[q.key()], got, q.mark == "+", "") {
+		for _, d := range found {
 			if reason, ok := corrections[correction{q.line, d}]; ok {
 				t.Logf("corrected: %s: %s: %s", q.line, d, reason)
 				delete(unneeded, correction{q.line, d})
@@ -107,7 +115,7 @@ func checkSet(t *testing.T, set string) {
 	}
 }
 
-// correction names an answer of a release that was wrong, and has been changed on purpose.
+// correction names an answer or a name of a release that has been changed on purpose.
 type correction struct{ question, difference string }
 
 // readCorrections returns the reason for each correction of a set.
@@ -126,15 +134,6 @@ func readCorrections(t *testing.T, set string) map[correction]string {
 		}
 	}
 	return reasons
-}
-
-func checkSurface(n *network, name string) {
-	got := surfaces[name](n)
-	for _, line := range lines(n.T, filepath.Join(n.set, "surface", name+".txt")) {
-		if !slices.Contains(got, line) && (name != "cli" || !n.isHidden(line)) {
-			n.T.Errorf("gone from the %s surface: %s", name, line)
-		}
-	}
 }
 
 // recordSet stores what three runs agree on.
@@ -179,11 +178,21 @@ func recordSet(t *testing.T, set string) {
 // stable is the answer without what its mark allows to change.
 func (q *question) stable(n *network) any {
 	got, _ := n.answer(q.words)
-	if keys, ok := strings.CutPrefix(q.mark, "~"); ok {
-		return loosen(got, typeOnly, append(strings.Split(keys, ","), "exit", "status"), "")
+	kind, keys := q.mark, []string(nil)
+	if len(q.mark) > 1 {
+		kind, keys = q.mark[:1], strings.Split(q.mark[1:], ",")
 	}
-	if q.mark == "+" {
+	switch kind {
+	case "+":
 		return loosen(got, append([]string{"total"}, typeOnly...), nil, "")
+	case "~":
+		return loosen(got, typeOnly, append(keys, "exit", "status"), "")
+	case "-":
+		removeKeys(got, keys)
+	case "=":
+		var err error
+		got, err = selectKeys(got, keys)
+		must(n.T, err)
 	}
 	return loosen(got, typeOnly, nil, "")
 }

@@ -112,16 +112,24 @@ func (l later) checkQueries() {
 	}
 }
 
+// sitePages has each kind of page that the stored network gives the public site.
+var sitePages = []string{
+	"", "bodies", "ccer", "ccer/methodologies", "ccer/methodologies/CCER-01-002/V01", "ccer/prices", "ccer/projects",
+	"ccer/projects/000001", "ccer/projects/000001?report=1", "ccer/serial?q=CCER.000001.2023:1200", "ccer/trading",
+	"companies", "companies/plant", "compliance", "compliance/region?year=2025", "corrections", "data",
+	"days/2026-03-02", "disclosure", "emissions/region?year=2025", "emissions?year=2025", "guides/", "guides/rules.md",
+	"log", "notices", "notices.atom", "notices/1", "penalties", "search?q=surrender", "start", "trading",
+	"trading?instrument=CEA23", "verify",
+}
+
 func (l later) checkSite() {
 	address := process.FreeAddress(l.T)
 	site := l.CLI.Spawn("later-web", "web", "--listen", address, "--api", l.api, "--log", "http://"+process.Loopback(httpPort))
 	defer site.Stop()
 	process.Until(l.T, "the site is ready", func() error { return process.Get("http://" + address) })
-	for _, line := range lines(l.T, filepath.Join(l.set, "surface", "web.txt")) {
-		if path, ok := strings.CutPrefix(line, "site GET /en/"); ok {
-			if err := process.Get("http://" + address + "/en/" + path); err != nil {
-				l.T.Errorf("%s: %v", path, err)
-			}
+	for _, path := range sitePages {
+		if err := process.Get("http://" + address + "/en/" + path); err != nil {
+			l.T.Errorf("%s: %v", path, err)
 		}
 	}
 }

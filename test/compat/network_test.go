@@ -59,7 +59,7 @@ type network struct {
 	*process.Network
 	set    string
 	tokens map[string]string
-	// services are the running programs other than validators, by name.
+	// services are the running programs other than the network's validators, by name.
 	services map[string]*process.Process
 }
 
@@ -73,13 +73,30 @@ func unpack(t *testing.T, set string) *network {
 	must(t, err)
 	var validators []string
 	for _, node := range nodes {
-		validators = append(validators, node.Name())
+		// A set can also have a network of one validator, with another genesis document.
+		if bytes.Contains(read(t, filepath.Join(dir, "net", node.Name()+".toml")), []byte(`genesis = "genesis.toml"`)) {
+			validators = append(validators, node.Name())
+		}
 	}
+	restorePending(t, dir)
 	n := process.Open(t, filepath.Join(dir, "net"), process.Options{
-		Passphrase: passphrase, Env: []string{"CARBONLEDGER_PASSPHRASE=" + passphrase},
+		Passphrase: passphrase,
+		Env:        []string{"CARBONLEDGER_PASSPHRASE=" + passphrase, "XDG_CONFIG_HOME=" + filepath.Join(dir, "user")},
 	}, validators...)
 	n.CLI.Dir = dir
 	return &network{Network: n, set: set, tokens: map[string]string{}, services: map[string]*process.Process{}}
+}
+
+// restorePending completes the pointers to pending files, which are absolute paths and stored as @DIR@/…. Unpacking has
+// made those files new, so it also dates them back to an earlier day.
+func restorePending(t *testing.T, dir string) {
+	pointers, err := filepath.Glob(filepath.Join(dir, "user", "carbonledger", "pending", "*.path"))
+	must(t, err)
+	for _, pointer := range pointers {
+		path := strings.Replace(string(read(t, pointer)), "@DIR@", dir, 1)
+		must(t, os.WriteFile(pointer, []byte(path), 0o600))
+		must(t, os.Chtimes(strings.TrimSpace(path), time.Time{}, time.Now().AddDate(0, 0, -2)))
+	}
 }
 
 func (n *network) file(name string) string { return filepath.Join(n.CLI.Dir, name) }
@@ -88,11 +105,7 @@ func (n *network) file(name string) string { return filepath.Join(n.CLI.Dir, nam
 func (n *network) step(verb string, args []string) {
 	switch verb {
 	case "start":
-		var validators []*process.Validator
-		for _, name := range args {
-			validators = append(validators, n.Validator(name))
-		}
-		n.Start(validators...)
+		n.start(args)
 	case "stop":
 		n.stop(args)
 	case "spawn":
@@ -112,6 +125,10 @@ func (n *network) step(verb string, args []string) {
 		})
 	case "renew":
 		n.renew()
+	case "touch": // pending files expire by the wall clock
+		for _, file := range n.filesBelow(args[0]) {
+			must(n.T, os.Chtimes(file, time.Time{}, time.Now()))
+		}
 	case "try": // only what it leaves behind counts
 		n.CLI.Run(args...)
 	case "remove":
@@ -134,6 +151,23 @@ func (n *network) step(verb string, args []string) {
 		process.Until(n.T, "the site is ready", func() error { return process.Get("http://" + process.Loopback(webPort)) })
 	default:
 		n.T.Fatalf("no such step: %s", verb)
+	}
+}
+
+// start starts validators. One of another network runs as a service.
+func (n *network) start(names []string) {
+	var validators []*process.Validator
+	for _, name := range names {
+		if slices.ContainsFunc(n.Validators, func(v *process.Validator) bool { return v.Name == name }) {
+			validators = append(validators, n.Validator(name))
+			continue
+		}
+		config := "net/" + name + ".toml"
+		n.services[name] = n.CLI.Spawn(name, "node", "--config", config)
+		process.Until(n.T, name+" serves", func() error { return n.CLI.Run("status", "--config", config).Err() })
+	}
+	if len(validators) > 0 {
+		n.Start(validators...)
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"testing"
 
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials/insecure"
@@ -21,12 +22,51 @@ import (
 
 // surfaces list what the running program offers, in the form of the files in surface/.
 var surfaces = map[string]func(*network) []string{
-	"cli":     (*network).allCommands,
+	"cli":     func(n *network) []string { return n.commands(nil) },
 	"grpc":    (*network).methods,
 	"proto":   (*network).fields,
 	"json":    (*network).routes,
 	"metrics": (*network).metrics,
 	"web":     (*network).pages,
+}
+
+// goneFrom names what the program lacks of one of the set's surfaces.
+func (n *network) goneFrom(surface string) []string {
+	offered := surfaces[surface](n)
+	released := lines(n.T, filepath.Join(n.set, "surface", surface+".txt"))
+	gone := slices.DeleteFunc(slices.Clone(released), func(line string) bool {
+		return slices.Contains(offered, line) || surface == "cli" && n.isHidden(line)
+	})
+	return nameRemovals(released, gone)
+}
+
+// nameRemovals words the lines that are gone as differences, so that one correction covers one decision. It leaves out
+// the flags of a removed command and the fields of a removed message, and names a flag once if several commands had it
+// and none has it any more.
+func nameRemovals(released, gone []string) (all []string) {
+	isGone := func(line string) bool { return slices.Contains(gone, line) }
+	for _, line := range gone {
+		if slices.ContainsFunc(gone, func(whole string) bool { return strings.HasPrefix(line, whole+" ") }) {
+			continue
+		}
+		last := line[strings.LastIndex(line, " ")+1:]
+		uses := slices.DeleteFunc(slices.Clone(released), func(other string) bool { return !strings.HasSuffix(other, " "+last) })
+		if strings.HasPrefix(last, "-") && len(uses) > 1 && len(slices.DeleteFunc(uses, isGone)) == 0 {
+			line = "every " + last
+		}
+		all = append(all, "gone: "+line)
+	}
+	slices.Sort(all)
+	return slices.Compact(all)
+}
+
+func TestNameRemovals(t *testing.T) {
+	kept := []string{"c", "c a", "c b", "c b --some"}
+	gone := []string{"c a --all", "c b --all", "c a --some", "c a --one", "c old", "c old --flag"}
+	want := []string{"gone: c a --one", "gone: c a --some", "gone: c old", "gone: every --all"}
+	if got := nameRemovals(slices.Concat(kept, gone), gone); !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
 }
 
 var (
@@ -40,16 +80,6 @@ func (n *network) help(path []string, more ...string) (stdout, stderr string) {
 	return r.Stdout, r.Stderr
 }
 
-// listedCommands depend only on the program, so all sets share them.
-var listedCommands []string
-
-func (n *network) allCommands() []string {
-	if listedCommands == nil {
-		listedCommands = n.commands(nil)
-	}
-	return slices.Clone(listedCommands)
-}
-
 // commands are a command and all below it, each with its flags.
 func (n *network) commands(path []string) []string {
 	name := strings.Join(append([]string{"carbonledger"}, path...), " ")
@@ -59,6 +89,7 @@ func (n *network) commands(path []string) []string {
 		switch {
 		case line[0] != ' ' && line != "\n":
 			section = strings.TrimSpace(line)
+		case section == "Global Flags:" && name != "carbonledger version": // one command lists them for all
 		case strings.HasSuffix(section, "Flags:"):
 			if m := flagLine.FindStringSubmatch(line); m != nil && m[2] != "--help" {
 				for _, flag := range m[1:] {

@@ -15,11 +15,7 @@ import (
 	"carbonledger/tx"
 )
 
-const (
-	firm = "entity-2"
-	// tooOld is the remedy that a validator gives in place of an extract.
-	tooOld = "install a release newer than 4f746d7"
-)
+const firm = "entity-2"
 
 // entries are two transactions that touch the firm, between three state roots.
 type entries struct {
@@ -84,38 +80,17 @@ func (c company) fetch(format string, a ...any) process.Result {
 	return c.run("%s verify %s --policy policy.txt", strings.Fields(format)[0], file)
 }
 
-// checkClients uses this build and each tested release as a company's client of validators of this build.
+// checkClients uses this build and the earlier release as a company's client of validators of this build.
 func (n *network) checkClients(at ...*process.Validator) {
-	e, version := n.addEntries(), n.AwaitSame().ProtocolVersion
-	// A majority of validators must sign an extract, and those of the first release cannot.
-	signers := slices.DeleteFunc(slices.Clone(n.Validators), func(v *process.Validator) bool { return v.Program == releases[0].program })
-	if len(signers) > 1 {
-		current := company{n, process.Program(), at}
-		current.checkSingle(e)
-		current.checkProofs(e)
-		current.checkBatch(e, 0)
-	}
-	for _, r := range tested {
-		c := company{n, r.program, at}
-		if r.version == 1 && n.old.version >= 3 { // it cannot read the genesis document
-			c.run("query transaction %s", e.single).Want(1, "accounts: there is no such field")
-			continue
-		}
+	e := n.addEntries()
+	for _, program := range []string{process.Program(), oldProgram} {
+		c := company{n, program, at}
 		c.checkSingle(e)
-		switch {
-		case version == 1 && r.version < 3: // the validator cannot tell these two releases apart
-			c.checkProofs(e)
-			c.checkBatch(e, 1, tooOld)
-		case len(signers) <= 1: // it reads extracts, but gets none yet
-		case r.version == 1: // it cannot verify blinded state roots, so it had to be replaced before the activation
-			c.fetch("prove obligation %s 2023 --at %d", firm, e.between).Want(1)
-		default:
-			c.checkProofs(e)
-			c.checkBatch(e, 0)
-		}
+		c.checkProofs(e)
+		c.checkBatch(e)
 	}
 	if len(at) == len(n.Validators) {
-		n.checkEvidence(e, version)
+		n.checkEvidence(e)
 	}
 }
 
@@ -134,44 +109,33 @@ func (c company) checkProofs(e entries) {
 	c.fetch("statement %s --from %d --to %d", firm, e.before+1, e.between).Want(0, firm)
 }
 
-// checkBatch reads a transaction that also concerns another firm, and wants an exit code and texts.
-func (c company) checkBatch(e entries, code int, texts ...string) {
+// checkBatch reads a transaction that also concerns another firm.
+func (c company) checkBatch(e entries) {
 	for _, r := range []process.Result{
 		c.run("query transaction %s", e.batch),
 		c.fetch("receipt get %s", e.batch),
 		c.fetch("statement %s --from %d --to %d", firm, e.between+1, e.after),
 	} {
-		if r.Want(code, texts...); strings.Contains(r.Output(), "entity-1") {
+		if r.Want(0); strings.Contains(r.Output(), "entity-1") {
 			c.n.T.Errorf("%s shows the other firm:\n%s", r.Line, r.Output())
 		}
 	}
 }
 
-// checkExtractsForOldClients lets the release that reads extracts have them under protocol version 1.
-func (n *network) checkExtractsForOldClients() {
-	v := n.Others(n.Leader())[0]
-	v.Flags = []string{"--extracts-for-old-clients"}
-	n.replace(v, v.Program)
-	e, c := n.addEntries(), company{n, releases[1].program, []*process.Validator{v}}
-	c.checkProofs(e)
-	c.checkBatch(e, 0)
-	v.Flags = nil
-	n.replace(v, v.Program)
-}
-
 var listWithCSV = regexp.MustCompile(`(?m)^carbonledger query (\S+) --csv$`)
 
-// checkLists compares every --csv list of a release with that of this build, byte for byte. Lines may only have gained
+// checkLists compares every --csv list of the earlier release with that of this build, byte for byte. Lines may only have gained
 // columns at their end.
-func (n *network) checkLists(old *released) {
-	surface, err := os.ReadFile(filepath.Join("..", "compat", "testdata", old.commit, "surface", "cli.txt"))
+func (n *network) checkLists() {
+	surface, err := os.ReadFile(filepath.Join("..", "compat", "testdata", oldCommit, "surface", "cli.txt"))
 	n.must(err)
 	lists := listWithCSV.FindAllStringSubmatch(string(surface), -1)
 	if len(lists) == 0 {
-		n.T.Fatalf("release %s has no list", old.commit)
+		n.T.Fatalf("release %s has no list", oldCommit)
 	}
 	arguments := map[string]string{
 		"obligations": "2023", "regions": "2023", "risks": "2023", "verifications": "2023", "volumes": "2024", "trades": "2024-01-02",
+		"groups": "2023", "book": "CEA22", "candles": "CEA22", "movements": firm,
 	}
 	n.AwaitSame()
 	for _, list := range lists {
@@ -179,7 +143,7 @@ func (n *network) checkLists(old *released) {
 			defer n.with(program)()
 			return strings.SplitAfter(n.As("auditor", strings.Fields("query "+list[1]+" --csv "+arguments[list[1]])...).Must().Stdout, "\n")
 		}
-		if want, have := output(old.program), output(process.Program()); !slices.EqualFunc(want, have, sameOrWider) {
+		if want, have := output(oldProgram), output(process.Program()); !slices.EqualFunc(want, have, sameOrWider) {
 			n.T.Errorf("query %s --csv:\nhave %q\nwant %q", list[1], have, want)
 		}
 	}

@@ -1,7 +1,7 @@
-// Package upgrade runs earlier releases beside this build: as a validator in one network, and as a company's client.
+// Package upgrade runs the newest release beside this build: as a validator in one network, and as a client. Older
+// networks upgrade through that release, and test/compat opens what they stored.
 //
-// Its tests build the releases from git history, so they need a full clone and a build tag:
+// The tests build the release from git history, so they need a full clone and a build tag:
 //
-//	go test -tags upgrade ./test/upgrade                  # the oldest and the newest release
-//	go test -tags upgrade ./test/upgrade -all-releases
+//	go test -tags upgrade ./test/upgrade
 package upgrade

@@ -25,7 +25,7 @@ type probe struct {
 // probes covers the version table and the tables of rules and parameters, so that later additions join by themselves.
 func (n *network) probes() (all []probe) {
 	for _, name := range slices.Sorted(maps.Keys(tx.Additions())) {
-		if tx.Additions()[name] <= n.old.version {
+		if tx.Additions()[name] <= oldVersion {
 			continue
 		}
 		operations := n.operationsWith(name)
@@ -45,14 +45,14 @@ func (n *network) probes() (all []probe) {
 	// No release has this name, so every release has something to refuse in the same way.
 	all = append(all, parameter("no.such.parameter", "1"))
 	for _, r := range state.Rules() {
-		if r.Since > n.old.version {
+		if r.Since > oldVersion {
 			policy := tx.Operation{Operation: &tx.Operation_SetPolicy{SetPolicy: &tx.SetPolicy{Operation: r.Operation, Persons: 2}}}
 			all = append(all, parameter("persons."+r.Operation, "2"), probe{"policy for " + r.Operation, "registry", policy, tx.BadPolicy})
 		}
 	}
 	placeholders := strings.NewReplacer("YEAR", "2025", "INSTRUMENT", "CEA22", "DAY", "2025-03-31")
 	for _, p := range state.Parameters() {
-		if p.Since > n.old.version {
+		if p.Since > oldVersion {
 			all = append(all, parameter(placeholders.Replace(p.Name), p.Default))
 		}
 	}

@@ -11,30 +11,22 @@ import (
 	"testing"
 
 	"carbonledger/node/api"
-	"carbonledger/state"
 	"carbonledger/test/process"
 	"carbonledger/tx"
 )
 
-// network has three validators, and was founded by an earlier release.
+// network has three validators, and was founded by the earlier release.
 type network struct {
 	*process.Network
-	old *released
 	// receipts are those of the loads so far.
 	receipts []tx.Receipt
 }
 
-// TestUpgrade takes a network from each tested release to the newest protocol version, one validator at a time and
-// under load. On the way each program leads validators of the other, and is sent everything that later versions add.
+// TestUpgrade takes a network from the earlier release to the next protocol version, one validator at a time and
+// under load. On the way each program leads validators of the other, and is sent everything that the version adds.
 func TestUpgrade(t *testing.T) {
-	for _, old := range tested {
-		t.Run(old.commit, func(t *testing.T) { upgrade(t, old) })
-	}
-}
-
-func upgrade(t *testing.T, old *released) {
-	n := &network{old: old, Network: process.Start(t, process.Options{
-		Sites: process.ThreeSites(), Program: old.program,
+	n := &network{Network: process.Start(t, process.Options{
+		Sites: process.ThreeSites(), Program: oldProgram,
 		InitFlags: []string{
 			"--clock", "script", "--start", "2024-01-02T09:00:00+08:00", "--instrument", "CEA22:2022:79.42",
 			"--parameter", "obligation.deadline.2023=2024-12-31", "--parameter", "root.minutes=0",
@@ -50,7 +42,7 @@ func upgrade(t *testing.T, old *released) {
 	n.underLoad(func() { n.replace(second, current) })
 	n.sendProbes(second, first)
 	n.checkClients(second)
-	n.As("ministry", "protocol", "set", fmt.Sprint(old.version+1), "--from", "2024-01-03", "--yes").Want(1, first.Name, third.Name)
+	n.As("ministry", "protocol", "set", fmt.Sprint(oldVersion+1), "--from", "2024-01-03", "--yes").Want(1, first.Name, third.Name)
 
 	t.Log("this build leads")
 	n.underLoad(func() {
@@ -58,41 +50,27 @@ func upgrade(t *testing.T, old *released) {
 		n.MoveLeader()
 	})
 	n.sendProbes(n.Leader(), first)
-	n.audit(old.program)
+	n.audit(oldProgram)
 
 	t.Log("a validator goes back to the earlier release, and forward again")
 	n.underLoad(func() {
 		follower := n.Others(first, n.Leader())[0]
-		n.replace(follower, old.program)
+		n.replace(follower, oldProgram)
 		n.replace(follower, current)
 		n.replace(first, current)
 	})
 	n.checkClients(n.Validators...)
-	if old.version == 1 {
-		n.checkLists(old)
-		if *allReleases {
-			n.checkExtractsForOldClients()
-		} else {
-			t.Log("--extracts-for-old-clients is checked only with -all-releases")
-		}
-	}
+	n.checkLists()
 
 	t.Log("the next version begins without one validator, which stops until it is upgraded")
 	behind := n.Others(n.Leader())[0]
-	n.replace(behind, old.program)
-	n.underLoad(func() { n.activate(old.version+1, behind) })
+	n.replace(behind, oldProgram)
+	n.underLoad(func() { n.activate(behind) })
 	n.checkClients(n.Validators...)
 	n.checkFollowers()
-
-	// The networks of later releases check the clients of later versions.
-	for version := old.version + 2; version <= state.ProtocolVersion; version++ {
-		t.Logf("version %d begins", version)
-		n.underLoad(func() { n.activate(version, nil) })
-	}
+	n.checkSite()
+	n.checkDesk()
 	n.finishBusiness()
-	if old.version == 4 {
-		n.checkNewSector()
-	}
 	n.checkDeposits()
 	n.audit(current)
 }
@@ -104,23 +82,19 @@ func (n *network) replace(v *process.Validator, program string) {
 	n.Start(v)
 }
 
-// activate takes the ledger to the next protocol version and the next day. behind is nil, or a validator that lacks
-// the version and is upgraded after it has stopped.
-func (n *network) activate(version uint32, behind *process.Validator) {
+// activate takes the ledger to the next protocol version and the next day. The validator behind lacks the version, and
+// is upgraded after it has stopped.
+func (n *network) activate(behind *process.Validator) {
+	const version = oldVersion + 1
 	current := process.Program()
 	day := n.AwaitStatus(n.Leader(), "answers", func(*api.StatusResponse) bool { return true }).Head.Time.Day().Next()
-	set := []string{"protocol", "set", fmt.Sprint(version), "--from", day.String()}
-	if behind != nil {
-		set = append(set, "--without", behind.Name)
-	}
-	n.Does("ministry", set...).Want(0, "replace release "+releases[version-2].commit)
+	n.Does("ministry", "protocol", "set", fmt.Sprint(version), "--from", day.String(), "--without", behind.Name).
+		Want(0, "replace release "+oldCommit)
 	n.does(current, "timekeeper", fmt.Sprintf("clock set %sT09:00:00+08:00", day))
-	if behind != nil { // the load supplies the block that stops it
-		n.AwaitExit(behind).Want(1, "newer than this program")
-		behind.Program = current
-		n.Start(behind)
-	}
-	n.does(current, "registry", fmt.Sprintf("account group entity-1 --group Qinglan-%d --document G-%[1]d", version))
+	n.AwaitExit(behind).Want(1, "newer than this program") // the load supplies the block that stops it
+	behind.Program = current
+	n.Start(behind)
+	n.does(current, "registry", "account group entity-1 --group Qinglan --document G-1")
 	for _, v := range n.Validators {
 		n.AwaitStatus(v, "follows the new version", func(s *api.StatusResponse) bool { return s.Head.ProtocolVersion == version })
 	}
@@ -176,7 +150,7 @@ func (n *network) sendProbes(newer, older *process.Validator) {
 			}
 		}
 	}
-	n.does(n.old.program, "bank", "deposit --to entity-2 --yuan 1")
+	n.does(oldProgram, "bank", "deposit --to entity-2 --yuan 1")
 	n.AwaitSame()
 }
 
@@ -213,18 +187,18 @@ func (n *network) openBusiness() {
 		{"exchange", "order register buy.order"},
 		{"exchange", "trade record --instrument CEA22 --price 80.00 --tonnes 1500 --buy entity-2/O-1 --sell entity-1/O-1"},
 	} {
-		n.does(n.old.program, step[0], step[1])
+		n.does(oldProgram, step[0], step[1])
 	}
 }
 
 // finishBusiness ends under the newest version what openBusiness began, partly with the commands of the earlier release.
 func (n *network) finishBusiness() {
-	n.does(n.old.program, "entity-1", "order withdraw O-1")
+	n.does(oldProgram, "entity-1", "order withdraw O-1")
 	n.does(process.Program(), "exchange", "day close 2024-01-02")
 	n.does(process.Program(), "region", "application decide entity-2/A-1 --approve")
-	n.does(n.old.program, "entity-2", "holding move --instrument CEA22 --tonnes 95 --to registry")
+	n.does(oldProgram, "entity-2", "holding move --instrument CEA22 --tonnes 95 --to registry")
 	n.does(process.Program(), "entity-2", "surrender --instrument CEA22 --tonnes 95 --year 2023 --application A-2")
-	n.does(n.old.program, "region", "application decide entity-2/A-2 --approve")
+	n.does(oldProgram, "region", "application decide entity-2/A-2 --approve")
 	for query, want := range map[string]string{
 		"obligations 2023":  `"due":100,"surrendered":95,"offset":5,"submitted":0,"short":0,"state":"complete"`,
 		"holdings entity-1": `"tonnes":8500,"registry":8000,"trading":500,"locked":0`,

@@ -33,6 +33,7 @@ var superseded = map[uint32]struct {
 		EN: "Its document service stops too. It shows the six new sectors as numbers, and cannot open accounts in them.",
 		ZH: "其文件服务也将停止。该版将新增的六个行业显示为数字，且无法为这些行业开户。",
 	}},
+	6: {"5d08354b (0.2099.0)", Text{EN: "Its document service stops too.", ZH: "其文件服务也将停止。"}},
 }
 
 // Replacements returns a warning for each operation that plans an activation. It needs no network.

@@ -14,7 +14,9 @@ func TestEachActivationNamesTheReleaseToReplace(t *testing.T) {
 		o := &tx.SetProtocolVersion{Version: version, From: from}
 		return []tx.Operation{{Operation: &tx.Operation_SetProtocolVersion{SetProtocolVersion: o}}}
 	}
-	releases := map[uint32]string{2: release.Version1, 3: release.Version2, 4: release.Version3, 5: release.Version4}
+	releases := map[uint32]string{
+		2: release.Version1, 3: release.Version2, 4: release.Version3, 5: release.Version4, 6: release.Version5,
+	}
 	for version := uint32(2); version <= rule.ProtocolVersion; version++ {
 		alone := set(version, 2027_03_01)
 		prepared := []tx.Operation{{Operation: &tx.Operation_Prepare{Prepare: &tx.Prepare{Operations: alone}}}}
