@@ -41,15 +41,16 @@ staticcheck_in() {
 # shellcheck disable=SC2034 # the steps use it
 suite_tags=container,foreign,nginx,production,retries,upgrade
 
-# long_suites prints the packages that run only their smoke tests without -long.
-long_suites() {
-  git grep --untracked -l 'MainWithSmoke(m,' -- '*_test.go' | sed 's|^|carbonledger/|; s|/[^/]*$||'
-}
-
-# The commit of each release, by the protocol version that it closed.
-releases=([1]=e3f1a5c [2]=4f746d7 [3]=0e068f1e [4]=994735b3)
-
-# tested_versions prints the oldest and the newest released version, or with --all-releases every one.
-tested_versions() {
-  if [ "${CI_ALL_RELEASES:-}" = true ]; then echo "${!releases[@]}"; else echo 1 "${#releases[@]}"; fi
+# install_client PYTHON ENVIRONMENT creates a virtual environment with the packages of a Python, and installs the Python
+# client in it. pip creates and removes files beside the sources, which would disturb tests that walk the checkout
+# meanwhile. So it works in a copy, which stays in $work/checkout.
+install_client() {
+  local client=$work/checkout/clients/python
+  if [ ! -d "$client" ]; then
+    mkdir "$work/checkout"
+    git ls-files -z --cached --others --exclude-standard | tar -c --null -T - --ignore-failed-read | tar -x -C "$work/checkout"
+  fi
+  "$1" -m venv --system-site-packages --without-pip "$2"
+  "$2/bin/python" -m pip install -q --no-index --no-build-isolation --root-user-action ignore "$client"
+  rm -r "$client/build" "$client"/src/*.egg-info
 }

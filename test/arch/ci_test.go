@@ -12,9 +12,9 @@ import (
 	"testing"
 )
 
-// TestBudget checks that the durations in .ci/plan fit into 25 minutes on two lanes, and their CPU times on two cores.
+// TestBudget checks that the gate's durations in .ci/plan fit into 15 minutes on two lanes, and their CPU times on two cores.
 func TestBudget(t *testing.T) {
-	const limit = 25 * 60
+	const limit = 15 * 60
 	plan, err := os.ReadFile("../../.ci/plan")
 	if err != nil {
 		t.Fatal(err)
@@ -22,11 +22,14 @@ func TestBudget(t *testing.T) {
 	longest, sum, cpu := map[string]int{}, map[string]int{}, 0
 	for line := range strings.Lines(string(plan)) {
 		row := strings.Fields(line)
-		if len(row) == 0 || strings.HasPrefix(row[0], "#") || slices.Contains(row, "touched") {
+		if len(row) == 0 || strings.HasPrefix(row[0], "#") {
 			continue
 		}
-		if len(row) != 5 {
-			t.Fatalf("want a stage, a lane, a step and two numbers: %s", line)
+		if len(row) != 6 {
+			t.Fatalf("want a stage, a lane, a step, two numbers and a check: %s", line)
+		}
+		if row[5] != "gate" {
+			continue
 		}
 		stage, duration := row[0], seconds(t, row[3])
 		longest[stage] = max(longest[stage], duration)
@@ -70,7 +73,7 @@ func newSandbox(t *testing.T, rows ...string) sandbox {
 		s.write(name, string(text))
 	}
 	plan := ""
-	for _, row := range append([]string{"1 wait install - -: true"}, rows...) {
+	for _, row := range append([]string{"1 wait install - - gate: true"}, rows...) {
 		line, commands, _ := strings.Cut(row, ": ")
 		plan += line + "\n"
 		s.write(".ci/steps/"+strings.Fields(line)[2], "#!/usr/bin/env bash\nsource .ci/lib.sh\n"+commands+"\n")
@@ -109,11 +112,11 @@ func (s sandbox) want(line string, code int, texts ...string) string {
 func TestCIFailsUnlessEveryStepPassed(t *testing.T) {
 	t.Parallel()
 	s := newSandbox(t,
-		"2 wait good - -: true",
-		"2 compute bad - -: echo the cause; exit 3",
-		"2 compute later - -: true",
-		"2 compute piped - -: echo | check false; true",
-		"3 wait killer - -: kill -9 $PPID")
+		"2 wait good - - gate: true",
+		"2 compute bad - - gate: echo the cause; exit 3",
+		"2 compute later - - gate: true",
+		"2 compute piped - - gate: echo | check false; true",
+		"3 wait killer - - gate: kill -9 $PPID")
 	s.want(".ci/run good later", 0, "Only some steps ran", "steps: 3 passed, 0 failed")
 	s.want(".ci/run good bad later", 1, "FAILED bad", "the cause exit code 3", "ok later", "3 passed, 1 failed")
 	s.want(".ci/run piped", 1, "FAILED piped")
@@ -123,10 +126,27 @@ func TestCIFailsUnlessEveryStepPassed(t *testing.T) {
 	s.want(".ci/run good", 2, "forgotten would never run")
 }
 
+func TestCIAddsTheReleaseCheckOnRequest(t *testing.T) {
+	t.Parallel()
+	s := newSandbox(t,
+		"1 compute compile - - gate: true", "2 wait lint - - gate: true", "2 wait generated - - gate: true",
+		"2 wait touched - - quick: true",
+		"2 wait nginx - - release: # covers: site :!site/*_test.go\nfalse")
+	s.want(".ci/run", 0, "--release runs all of these: nginx", "steps: 4 passed, 0 failed")
+	s.want(".ci/run --release", 1, "FAILED nginx", "steps: 4 passed, 1 failed")
+	s.want(".ci/run --release lint", 2, "the gate and the release check")
+	s.write("site/page_test.go", "")
+	s.want(".ci/run quick", 0, "steps: 5 passed, 0 failed")
+	s.write("site/page.go", "")
+	s.want(".ci/run quick", 1, "FAILED nginx", "steps: 5 passed, 1 failed")
+	s.write(".ci/plan", "1 wait install - - gaet\n")
+	s.want(".ci/run", 2, "and a check")
+}
+
 func TestCIStopsAtAnInterrupt(t *testing.T) {
 	t.Parallel()
 	// The program that gets the signal ends without an error.
-	s := newSandbox(t, `2 wait a - -: sh -c 'trap "" INT; kill -INT 0'`, "3 wait b - -: true")
+	s := newSandbox(t, `2 wait a - - gate: sh -c 'trap "" INT; kill -INT 0'`, "3 wait b - - gate: true")
 	if out := s.want("env --default-signal=INT setsid --wait .ci/run", 130); strings.Contains(out, "b starts") {
 		t.Errorf("the run went on: %s", out)
 	}
@@ -136,7 +156,7 @@ func TestCIRunsTwoLanes(t *testing.T) {
 	t.Parallel()
 	// Each step ends only when the other has started, although both are in one lane.
 	const meet = `touch "$CI_RUN/$self.here"; timeout 60 sh -c "until [ -e $CI_RUN/$other.here ]; do sleep 0.01; done"`
-	s := newSandbox(t, "2 wait a - -: self=a other=b; "+meet, "2 wait b - -: self=b other=a; "+meet)
+	s := newSandbox(t, "2 wait a - - gate: self=a other=b; "+meet, "2 wait b - - gate: self=b other=a; "+meet)
 	s.want(".ci/run", 0, "steps: 3 passed, 0 failed")
 }
 
@@ -144,8 +164,8 @@ func TestCIWarnsOfTheBudget(t *testing.T) {
 	t.Parallel()
 	const event = `{"Action":"pass","Package":"carbonledger/p","Test":"Test'$n'","Elapsed":'$n'.5}`
 	s := newSandbox(t,
-		"2 wait slow 0 999: sleep 1",
-		"2 compute fast 999 999: for n in $(seq 11); do echo '"+event+"'; done >$CI_STEP/tests.1")
+		"2 wait slow 0 999 gate: sleep 1",
+		"2 compute fast 999 999 gate: for n in $(seq 11); do echo '"+event+"'; done >$CI_STEP/tests.1")
 	out := s.want(".ci/run", 0, "warning: slow took", "Slowest tests: 11.5 s p Test11 10.5 s p Test10", "2.5 s p Test2")
 	if strings.Contains(out, "warning: fast") || strings.Contains(out, " Test1 ") {
 		t.Errorf("want one warning and ten tests: %s", out)
@@ -155,9 +175,9 @@ func TestCIWarnsOfTheBudget(t *testing.T) {
 func TestCITestsTheReleaseOnlyIfItIsTheCheckout(t *testing.T) {
 	t.Parallel()
 	s := newSandbox(t,
-		`2 compute build - -: cp /bin/true "$CI_STEP/carbonledger"`,
-		"2 wait edit - -: echo >>new.go",
-		`3 wait test - -: program=${CARBONLEDGER_TEST_PROGRAM:-}; echo "program [${program##*/run/}] $GOFLAGS"`)
+		`2 compute build - - gate: cp /bin/true "$CI_STEP/carbonledger"`,
+		"2 wait edit - - gate: echo >>new.go",
+		`3 wait test - - gate: program=${CARBONLEDGER_TEST_PROGRAM:-}; echo "program [${program##*/run/}] $GOFLAGS"`)
 	s.want("GOFLAGS=-short .ci/run build test", 0, "program [build/carbonledger] -trimpath")
 	s.want(".ci/run", 0, "program []", "changed during the run")
 	s.want("git config status.showUntrackedFiles no; .ci/run build test", 0, "program []", "uncommitted changes")
@@ -165,7 +185,7 @@ func TestCITestsTheReleaseOnlyIfItIsTheCheckout(t *testing.T) {
 
 func TestCISelectsWhatAChangeTouches(t *testing.T) {
 	t.Parallel()
-	s := newSandbox(t, "2 wait nginx - -: # covers: test/nginx other")
+	s := newSandbox(t, "2 wait nginx - - gate: # covers: test/nginx other")
 	for _, name := range []string{"state/a_test.go", "state/market/a_test.go", "tx/a_test.go"} {
 		s.write(name, "")
 	}
@@ -190,7 +210,7 @@ func TestCISelectsWhatAChangeTouches(t *testing.T) {
 func TestCISaysThatNothingChanged(t *testing.T) {
 	t.Parallel()
 	s := newSandbox(t,
-		"1 compute compile - -: true", "2 wait lint - -: true", "2 wait generated - -: true", "2 wait touched - -: true")
+		"1 compute compile - - gate: true", "2 wait lint - - gate: true", "2 wait generated - - gate: true", "2 wait touched - - quick: true")
 	const note = "No file has changed"
 	s.want(".ci/run quick", 0, note)
 	s.write("README.md", "")

@@ -1,6 +1,6 @@
 // Package retries checks that a request which is made twice is booked once, and that every answer is true. Commands,
 // tables, the inbox, Python and Go retry as the manual says, while the test loses answers, kills callers and leaders,
-// breaks their output and moves the book. ".ci/run clients" runs it. By hand, it needs a Python that has clients/python:
+// breaks their output and moves the book. ".ci/run retries" runs it. By hand, it needs a Python that has clients/python:
 //
 //	go test -tags retries ./test/retries -python "$VENV/bin/python"
 //	go test -tags retries ./test/retries -python "$VENV/bin/python" -v -timeout 1h -intentions 2000 -seed $RANDOM
