@@ -16,6 +16,7 @@ import (
 	"carbonledger/cli/internal/table"
 	"carbonledger/cli/localnet"
 	"carbonledger/internal/longtest"
+	"carbonledger/internal/testdata/virtualtime"
 	"carbonledger/node/api"
 	"carbonledger/tx"
 )
@@ -103,34 +104,36 @@ func TestAllocationWorkbook(t *testing.T) {
 
 func TestTableProblemsAndRetry(t *testing.T) {
 	longtest.Slow(t)
-	s := clitest.NewSolo(t)
-	rows, issue := openFirms(t, s, 6), slices.Concat(issueFinal, cosigners(s, "region"))
-	before := s.Submits
-	runTable(t, s, "registry", workbook(t, append(slices.Clone(rows[:4]),
-		rows[3], []string{"", "别家", rows[4][2], "1"}, []string{"", "", "9.142E+17", "1"}, []string{"", "", rows[5][2], "9000"},
-		[]string{"", "", tx.PracticeUSCC(7), "1"}, []string{"", "", rows[6][2], "8000"},
-	)), issue, exit.Failed, "nothing was signed: 6 problems", "row 5: CEA23 of firm-0 by document HB-1 is also in row 4",
-		"row 6, column B (企业名称): the account firm-1 is named", "row 7, column C", "row 8: the ledger would refuse it",
-		"has no account", "row 10: the ledger would refuse it")
-	runTable(t, s, "registry", workbook(t, rows), issueFinal, exit.Failed, "MISSING_COSIGNATURE")
-	if s.Submits != before {
-		t.Fatal("a table with problems was sent")
-	}
+	virtualtime.Test(t, func(t *testing.T) {
+		s := clitest.NewSolo(t)
+		rows, issue := openFirms(t, s, 6), slices.Concat(issueFinal, cosigners(s, "region"))
+		before := s.Submits
+		runTable(t, s, "registry", workbook(t, append(slices.Clone(rows[:4]),
+			rows[3], []string{"", "别家", rows[4][2], "1"}, []string{"", "", "9.142E+17", "1"}, []string{"", "", rows[5][2], "9000"},
+			[]string{"", "", tx.PracticeUSCC(7), "1"}, []string{"", "", rows[6][2], "8000"},
+		)), issue, exit.Failed, "nothing was signed: 6 problems", "row 5: CEA23 of firm-0 by document HB-1 is also in row 4",
+			"row 6, column B (企业名称): the account firm-1 is named", "row 7, column C", "row 8: the ledger would refuse it",
+			"has no account", "row 10: the ledger would refuse it")
+		runTable(t, s, "registry", workbook(t, rows), issueFinal, exit.Failed, "MISSING_COSIGNATURE")
+		if s.Submits != before {
+			t.Fatal("a table with problems was sent")
+		}
 
-	s.Set(func() { s.Lost = api.ErrUnknownOutcome })
-	runTable(t, s, "registry", workbook(t, rows[:5]), append(issue, "--timeout", "3s"), exit.Unknown, "carbonledger submit")
-	s.Set(func() { s.Lost = nil })
+		s.Set(func() { s.Lost = api.ErrUnknownOutcome })
+		runTable(t, s, "registry", workbook(t, rows[:5]), append(issue, "--timeout", "3s"), exit.Unknown, "carbonledger submit")
+		s.Set(func() { s.Lost = nil })
 
-	// The rest is signed by each institution on its own machine.
-	dir := t.TempDir()
-	first, second := filepath.Join(dir, "first"), filepath.Join(dir, "second")
-	runTable(t, s, "registry", workbook(t, rows), append(issueFinal, "--out", first), exit.Done, "4 of 6 signed, 2 issued before")
-	clitest.MustRun(t, "cosign", first, "--out", second, "--genesis", s.Genesis, "--yes",
-		"--key", localnet.PartyKeyPath(s.Dir, "region"), "--cosign", localnet.PartyKeyPath(s.Dir, "region-2"))
-	clitest.MustRun(t, "submit", second, "--api", s.Address)
-	runTable(t, s, "registry", workbook(t, rows), issue, exit.Done, "6 of 6 issued, 6 of them before")
-	rows[3][3] = "2"
-	runTable(t, s, "registry", workbook(t, rows), issue, exit.Failed, "was issued before as 12500 t")
+		// The rest is signed by each institution on its own machine.
+		dir := t.TempDir()
+		first, second := filepath.Join(dir, "first"), filepath.Join(dir, "second")
+		runTable(t, s, "registry", workbook(t, rows), append(issueFinal, "--out", first), exit.Done, "4 of 6 signed, 2 issued before")
+		clitest.MustRun(t, "cosign", first, "--out", second, "--genesis", s.Genesis, "--yes",
+			"--key", localnet.PartyKeyPath(s.Dir, "region"), "--cosign", localnet.PartyKeyPath(s.Dir, "region-2"))
+		clitest.MustRun(t, "submit", second, "--api", s.Address)
+		runTable(t, s, "registry", workbook(t, rows), issue, exit.Done, "6 of 6 issued, 6 of them before")
+		rows[3][3] = "2"
+		runTable(t, s, "registry", workbook(t, rows), issue, exit.Failed, "was issued before as 12500 t")
+	})
 }
 
 func TestLongTableIsPreparedInParts(t *testing.T) {

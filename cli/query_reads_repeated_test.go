@@ -10,6 +10,7 @@ import (
 
 	"carbonledger/cli/clitest"
 	"carbonledger/internal/longtest"
+	"carbonledger/internal/testdata/virtualtime"
 	"carbonledger/node/api"
 	"carbonledger/tx"
 )
@@ -104,20 +105,22 @@ func (v stallingView) PartyAt(height uint64, id string) (tx.Party, bool, error) 
 func TestReadsTimeOutByPage(t *testing.T) {
 	longtest.Slow(t)
 	t.Parallel()
-	s := clitest.NewSolo(t)
-	for first := 0; first < 3000; first += 1000 {
-		noteEachMinute(s, first, first, allowedRead("region", "clerk", "ListHoldings", "region/*"))
-		noteEachMinute(s, first+1, first+999, allowedRead("auditor", "backup", "entries", "*"))
-	}
-	var attempts atomic.Int64
-	stall := func() {
-		if attempts.Add(1)%2 == 1 {
-			<-t.Context().Done()
+	virtualtime.Test(t, func(t *testing.T) {
+		s := clitest.NewSolo(t)
+		for first := 0; first < 3000; first += 1000 {
+			noteEachMinute(s, first, first, allowedRead("region", "clerk", "ListHoldings", "region/*"))
+			noteEachMinute(s, first+1, first+999, allowedRead("auditor", "backup", "entries", "*"))
 		}
-	}
-	s.Set(func() {
-		s.Lies = func(v api.View) api.View { return stallingView{v, stall} }
+		var attempts atomic.Int64
+		stall := func() {
+			if attempts.Add(1)%2 == 1 {
+				<-t.Context().Done()
+			}
+		}
+		s.Set(func() {
+			s.Lies = func(v api.View) api.View { return stallingView{v, stall} }
+		})
+		query := s.As("entity-1", "reads", "--from", "2024-03-01", "--to", "2024-03-03", "--timeout", "8s")
+		contains(t, clitest.MustRun(t, query...), "2024-03-02T09:20", " 2,997 ")
 	})
-	query := s.As("entity-1", "reads", "--from", "2024-03-01", "--to", "2024-03-03", "--timeout", "8s")
-	contains(t, clitest.MustRun(t, query...), "2024-03-02T09:20", " 2,997 ")
 }

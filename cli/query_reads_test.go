@@ -12,6 +12,7 @@ import (
 	"carbonledger/cli/clitest"
 	"carbonledger/cli/exit"
 	"carbonledger/internal/longtest"
+	"carbonledger/internal/testdata/virtualtime"
 	"carbonledger/tx"
 )
 
@@ -57,33 +58,35 @@ func TestReads(t *testing.T) {
 func TestReadsNameWhoIsMissing(t *testing.T) {
 	longtest.Slow(t)
 	t.Parallel()
-	s := clitest.NewSolo(t)
-	clitest.MustRun(t, s.As("region", "query", "holdings", "entity-1")...)
-	query := append(s.As("auditor", "reads", "--entity", "entity-1", "--timeout", "5s"), "--api", s.Address+",127.0.0.1:1")
-	r := clitest.Run(query...)
-	if r.Code != exit.Failed || !strings.Contains(r.Out, "region") || !strings.Contains(r.Err, "this is not all: 127.0.0.1:1 did not answer") {
-		t.Errorf("%+v", r)
-	}
-	clitest.MustFail(t, exit.Failed, "connection refused", append(query, "--api", "127.0.0.1:1")...)
+	virtualtime.Test(t, func(t *testing.T) {
+		s := clitest.NewSolo(t)
+		clitest.MustRun(t, s.As("region", "query", "holdings", "entity-1")...)
+		query := append(s.As("auditor", "reads", "--entity", "entity-1", "--timeout", "5s"), "--api", s.Address+",127.0.0.1:1")
+		r := clitest.Run(query...)
+		if r.Code != exit.Failed || !strings.Contains(r.Out, "region") || !strings.Contains(r.Err, "this is not all: 127.0.0.1:1 did not answer") {
+			t.Errorf("%+v", r)
+		}
+		clitest.MustFail(t, exit.Failed, "connection refused", append(query, "--api", "127.0.0.1:1")...)
 
-	// Somebody takes a line away while the node is down.
-	clitest.MustRun(t, s.As("auditor", "query", "money", "entity-1")...)
-	clitest.MustRun(t, s.As("auditor", "query", "money", "entity-2")...)
-	if err := s.ReadLog.Close(); err != nil {
-		t.Fatal(err)
-	}
-	files, err := filepath.Glob(filepath.Join(s.Dir, "reads", "*.jsonl"))
-	if err != nil || len(files) != 1 {
-		t.Fatalf("%v, %v", files, err)
-	}
-	b, err := os.ReadFile(files[0])
-	if err != nil {
-		t.Fatal(err)
-	}
-	lines := strings.SplitAfter(string(b), "\n")
-	if err := os.WriteFile(files[0], []byte(lines[0]+strings.Join(lines[2:], "")), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	s.OpenReads()
-	clitest.MustFail(t, exit.Failed, "wuhan-1 has a gap in its read log: ", s.As("auditor", "reads", "--entity", "entity-1")...)
+		// Somebody takes a line away while the node is down.
+		clitest.MustRun(t, s.As("auditor", "query", "money", "entity-1")...)
+		clitest.MustRun(t, s.As("auditor", "query", "money", "entity-2")...)
+		if err := s.ReadLog.Close(); err != nil {
+			t.Fatal(err)
+		}
+		files, err := filepath.Glob(filepath.Join(s.Dir, "reads", "*.jsonl"))
+		if err != nil || len(files) != 1 {
+			t.Fatalf("%v, %v", files, err)
+		}
+		b, err := os.ReadFile(files[0])
+		if err != nil {
+			t.Fatal(err)
+		}
+		lines := strings.SplitAfter(string(b), "\n")
+		if err := os.WriteFile(files[0], []byte(lines[0]+strings.Join(lines[2:], "")), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		s.OpenReads()
+		clitest.MustFail(t, exit.Failed, "wuhan-1 has a gap in its read log: ", s.As("auditor", "reads", "--entity", "entity-1")...)
+	})
 }

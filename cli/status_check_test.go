@@ -9,6 +9,7 @@ import (
 
 	"carbonledger/cli/clitest"
 	"carbonledger/cli/exit"
+	"carbonledger/internal/testdata/virtualtime"
 )
 
 // TestCheck: the exit code says whether one more loss would stop the register.
@@ -22,29 +23,31 @@ func TestCheck(t *testing.T) {
 }
 
 func TestStatus(t *testing.T) {
-	s := clitest.NewSolo(t)
-	data := filepath.Join(s.Dir, "nodes", "wuhan-1")
-	out := clitest.MustRun(t, "status", "--api", s.Address+",127.0.0.1:1", "--timeout", "5s", "--data", data, "--genesis", s.Genesis)
-	for _, want := range []string{"leader", "wuhan-1", "SCRIPT CLOCK", "survivable sites  Beijing", "critical sites    Wuhan", "beijing-1", "127.0.0.1:1 ", "connection refused"} {
-		if !strings.Contains(out, want) {
-			t.Errorf("status lacks %q:\n%s", want, out)
+	virtualtime.Test(t, func(t *testing.T) {
+		s := clitest.NewSolo(t)
+		data := filepath.Join(s.Dir, "nodes", "wuhan-1")
+		out := clitest.MustRun(t, "status", "--api", s.Address+",127.0.0.1:1", "--timeout", "5s", "--data", data, "--genesis", s.Genesis)
+		for _, want := range []string{"leader", "wuhan-1", "SCRIPT CLOCK", "survivable sites  Beijing", "critical sites    Wuhan", "beijing-1", "127.0.0.1:1 ", "connection refused"} {
+			if !strings.Contains(out, want) {
+				t.Errorf("status lacks %q:\n%s", want, out)
+			}
 		}
-	}
-	for _, want := range []string{`beijing-1 +Beijing +no +yes +7 +2 +yes\n`,
-		`shanghai-1 +Shanghai +no +no +9 +\? +\?\n`, `shanghai-2 +Shanghai +no +no +4 +\? +no\n`} {
-		if !regexp.MustCompile(want).MatchString(out) {
-			t.Errorf("status lacks %q:\n%s", want, out)
+		for _, want := range []string{`beijing-1 +Beijing +no +yes +7 +2 +yes\n`,
+			`shanghai-1 +Shanghai +no +no +9 +\? +\?\n`, `shanghai-2 +Shanghai +no +no +4 +\? +no\n`} {
+			if !regexp.MustCompile(want).MatchString(out) {
+				t.Errorf("status lacks %q:\n%s", want, out)
+			}
 		}
-	}
-	var said struct {
-		Network map[string]any
-		Nodes   []map[string]any
-	}
-	if err := json.Unmarshal([]byte(clitest.MustRun(t, "status", "--api", s.Address+",127.0.0.1:1", "--json", "--timeout", "2s", "--data", data, "--genesis", s.Genesis)), &said); err != nil ||
-		said.Network["leader"] != "wuhan-1" || len(said.Nodes) != 2 || said.Nodes[0]["serving"] != true || said.Nodes[0]["voter"] != true || said.Nodes[1]["error"] == "" {
-		t.Errorf("%+v, %v", said, err)
-	}
-	clitest.MustFail(t, exit.Failed, "no node of --api is ready", "status", "--api", "127.0.0.1:1", "--timeout", "2s")
+		var said struct {
+			Network map[string]any
+			Nodes   []map[string]any
+		}
+		if err := json.Unmarshal([]byte(clitest.MustRun(t, "status", "--api", s.Address+",127.0.0.1:1", "--json", "--timeout", "2s", "--data", data, "--genesis", s.Genesis)), &said); err != nil ||
+			said.Network["leader"] != "wuhan-1" || len(said.Nodes) != 2 || said.Nodes[0]["serving"] != true || said.Nodes[0]["voter"] != true || said.Nodes[1]["error"] == "" {
+			t.Errorf("%+v, %v", said, err)
+		}
+		clitest.MustFail(t, exit.Failed, "no node of --api is ready", "status", "--api", "127.0.0.1:1", "--timeout", "2s")
+	})
 }
 
 // TestStatusForEverybody: a stranger sees how far the network is and that it serves, and

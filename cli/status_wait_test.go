@@ -3,7 +3,6 @@ package cli_test
 import (
 	"context"
 	"errors"
-	"net"
 	"path/filepath"
 	"strings"
 	"sync/atomic"
@@ -12,6 +11,8 @@ import (
 	"carbonledger/cli/clitest"
 	"carbonledger/cli/exit"
 	"carbonledger/internal/longtest"
+	"carbonledger/internal/socket"
+	"carbonledger/internal/testdata/virtualtime"
 	"carbonledger/node/api"
 )
 
@@ -104,31 +105,35 @@ func TestWaitReportsTheAnswerItWaitedFor(t *testing.T) {
 func TestWaitReportsTheCauseAfterItsTimeout(t *testing.T) {
 	longtest.Slow(t)
 	t.Parallel()
-	s := clitest.NewSolo(t)
-	clitest.MustFail(t, exit.Failed, "Wuhan must not fail now", "status", "--wait", "--check", "--timeout", "5s",
-		"--api", s.Address, "--data", filepath.Join(s.Dir, "nodes", "wuhan-1"), "--genesis", s.Genesis)
+	virtualtime.Test(t, func(t *testing.T) {
+		s := clitest.NewSolo(t)
+		clitest.MustFail(t, exit.Failed, "Wuhan must not fail now", "status", "--wait", "--check", "--timeout", "5s",
+			"--api", s.Address, "--data", filepath.Join(s.Dir, "nodes", "wuhan-1"), "--genesis", s.Genesis)
+	})
 }
 
 // A node that never answers uses up --timeout with the first request, so there must be no second one.
 func TestWaitKeepsItsTimeout(t *testing.T) {
 	longtest.Slow(t)
 	t.Parallel()
-	silent, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	counted := make(chan int)
-	go func() {
-		connections := 0
-		for conn, err := silent.Accept(); err == nil; conn, err = silent.Accept() {
-			defer conn.Close()
-			connections++
+	virtualtime.Test(t, func(t *testing.T) {
+		silent, err := socket.Listen("tcp", "127.0.0.1:0")
+		if err != nil {
+			t.Fatal(err)
 		}
-		counted <- connections
-	}()
-	clitest.MustFail(t, exit.Failed, "no node of --api is ready", "status", "--wait", "--timeout", "500ms", "--api", silent.Addr().String())
-	silent.Close()
-	if connections := <-counted; connections > 1 {
-		t.Errorf("the command asked %d times", connections)
-	}
+		counted := make(chan int)
+		go func() {
+			connections := 0
+			for conn, err := silent.Accept(); err == nil; conn, err = silent.Accept() {
+				defer conn.Close()
+				connections++
+			}
+			counted <- connections
+		}()
+		clitest.MustFail(t, exit.Failed, "no node of --api is ready", "status", "--wait", "--timeout", "500ms", "--api", silent.Addr().String())
+		silent.Close()
+		if connections := <-counted; connections > 1 {
+			t.Errorf("the command asked %d times", connections)
+		}
+	})
 }

@@ -15,6 +15,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"carbonledger/internal/longtest"
+	"carbonledger/internal/testdata/virtualtime"
 	"carbonledger/tx"
 )
 
@@ -40,7 +41,7 @@ func hang(t *testing.T) string {
 	return l.Addr().String()
 }
 
-// brief ends calls that would retry forever. It leaves ample time for a first attempt on a busy machine.
+// brief ends calls that would retry forever. Use it on virtual time, where a first attempt always ends before it.
 func brief(t *testing.T) context.Context {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Second)
@@ -161,37 +162,39 @@ func heights(from, to uint64) (all []uint64) {
 func TestBlocks(t *testing.T) {
 	longtest.Slow(t)
 	t.Parallel()
-	s := newSolo(t, 1)
-	s.grow(t, 1, 2*chunkBlocks+50)
-	newest := uint64(2*chunkBlocks + 50)
-	c := as(t, s, "auditor", start(t, s, Config{}).Address())
-	for _, r := range []struct{ from, to, first, last uint64 }{
-		{1, 0, 1, newest}, {1, 1, 1, 1}, {newest, 0, newest, newest}, {chunkBlocks, chunkBlocks + 1, chunkBlocks, chunkBlocks + 1}, {7, newest, 7, newest},
-		{newest + 1, 0, 1, 0},
-	} {
-		var got []uint64
-		err := c.EachBlock(t.Context(), r.from, r.to, false, func(b *tx.BlockRecord) error {
-			want, _, err := s.ledger.HashAt(b.Height)
-			if err != nil || tx.ID(b.Hash) != want {
-				return fmt.Errorf("block %d has hash %x, want %s, %w", b.Height, b.Hash, want, err)
+	virtualtime.Test(t, func(t *testing.T) {
+		s := newSolo(t, 1)
+		s.grow(t, 1, 2*chunkBlocks+50)
+		newest := uint64(2*chunkBlocks + 50)
+		c := as(t, s, "auditor", start(t, s, Config{}).Address())
+		for _, r := range []struct{ from, to, first, last uint64 }{
+			{1, 0, 1, newest}, {1, 1, 1, 1}, {newest, 0, newest, newest}, {chunkBlocks, chunkBlocks + 1, chunkBlocks, chunkBlocks + 1}, {7, newest, 7, newest},
+			{newest + 1, 0, 1, 0},
+		} {
+			var got []uint64
+			err := c.EachBlock(t.Context(), r.from, r.to, false, func(b *tx.BlockRecord) error {
+				want, _, err := s.ledger.HashAt(b.Height)
+				if err != nil || tx.ID(b.Hash) != want {
+					return fmt.Errorf("block %d has hash %x, want %s, %w", b.Height, b.Hash, want, err)
+				}
+				got = append(got, b.Height)
+				return nil
+			})
+			if err != nil || !slices.Equal(got, heights(r.first, r.last)) {
+				t.Errorf("blocks from %d to %d: %d of them, %v", r.from, r.to, len(got), err)
 			}
-			got = append(got, b.Height)
-			return nil
-		})
-		if err != nil || !slices.Equal(got, heights(r.first, r.last)) {
-			t.Errorf("blocks from %d to %d: %d of them, %v", r.from, r.to, len(got), err)
 		}
-	}
-	mine := errors.New("enough")
-	if err := c.EachBlock(t.Context(), 1, 0, false, func(*tx.BlockRecord) error { return mine }); err != mine {
-		t.Errorf("the caller's error comes back as %v", err)
-	}
-	if err := c.EachBlock(t.Context(), 5, 4, false, nil); status.Code(err) != codes.InvalidArgument {
-		t.Errorf("backwards: %v", err)
-	}
-	if err := c.EachBlock(brief(t), newest, newest+1, false, func(*tx.BlockRecord) error { return nil }); err == nil {
-		t.Error("a height that does not come is no error")
-	}
+		mine := errors.New("enough")
+		if err := c.EachBlock(t.Context(), 1, 0, false, func(*tx.BlockRecord) error { return mine }); err != mine {
+			t.Errorf("the caller's error comes back as %v", err)
+		}
+		if err := c.EachBlock(t.Context(), 5, 4, false, nil); status.Code(err) != codes.InvalidArgument {
+			t.Errorf("backwards: %v", err)
+		}
+		if err := c.EachBlock(brief(t), newest, newest+1, false, func(*tx.BlockRecord) error { return nil }); err == nil {
+			t.Error("a height that does not come is no error")
+		}
+	})
 }
 
 // TestBlocksGoOnAtAnotherNode: the node that streams stops in the middle, and
@@ -271,32 +274,33 @@ func (o otherReceipt) Receipt(tx.ID) (tx.Receipt, bool, error) { return o.other,
 // TestAnotherTransactionsReceiptIsNotBelieved: the outcome is unknown until
 // another node tells it.
 func TestAnotherTransactionsReceiptIsNotBelieved(t *testing.T) {
-	longtest.Slow(t)
 	t.Parallel()
-	s := newSolo(t, 1)
-	lying := start(t, &liar{s, s.must(t, "bank", "other", deposit("e00", 1))}, Config{}).Address()
-	raw := s.sign(t, "bank", "r", deposit("e00", 2))
-	id, err := tx.TransactionID(s.domain(), raw)
-	if err != nil {
-		t.Fatal(err)
-	}
-	alone := newClient(t, ClientConfig{Addresses: []string{lying}})
-	alone.SetDomain(s.domain())
-	_, err = alone.Submit(brief(t), [][]byte{raw})
-	if !errors.Is(err, ErrUnknownOutcome) || !strings.Contains(err.Error(), lying) || !strings.Contains(err.Error(), id.String()) {
-		t.Errorf("submit to a liar alone: %v", err)
-	}
-	if _, err := alone.GetReceipt(brief(t), &GetReceiptRequest{Id: id[:]}); err == nil || !strings.Contains(err.Error(), lying) {
-		t.Errorf("receipt from a liar alone: %v", err)
-	}
-	if alone.MinHeight() != 0 {
-		t.Errorf("the client believes in height %d", alone.MinHeight())
-	}
-	c := as(t, s, "", lying, start(t, s, Config{}).Address())
-	receipts, err := c.Submit(t.Context(), [][]byte{raw})
-	if err != nil || tx.ID(receipts[0].Id) != id {
-		t.Errorf("with another node: %v, %v", receipts, err)
-	}
+	virtualtime.Test(t, func(t *testing.T) {
+		s := newSolo(t, 1)
+		lying := start(t, &liar{s, s.must(t, "bank", "other", deposit("e00", 1))}, Config{}).Address()
+		raw := s.sign(t, "bank", "r", deposit("e00", 2))
+		id, err := tx.TransactionID(s.domain(), raw)
+		if err != nil {
+			t.Fatal(err)
+		}
+		alone := newClient(t, ClientConfig{Addresses: []string{lying}})
+		alone.SetDomain(s.domain())
+		_, err = alone.Submit(brief(t), [][]byte{raw})
+		if !errors.Is(err, ErrUnknownOutcome) || !strings.Contains(err.Error(), lying) || !strings.Contains(err.Error(), id.String()) {
+			t.Errorf("submit to a liar alone: %v", err)
+		}
+		if _, err := alone.GetReceipt(brief(t), &GetReceiptRequest{Id: id[:]}); err == nil || !strings.Contains(err.Error(), lying) {
+			t.Errorf("receipt from a liar alone: %v", err)
+		}
+		if alone.MinHeight() != 0 {
+			t.Errorf("the client believes in height %d", alone.MinHeight())
+		}
+		c := as(t, s, "", lying, start(t, s, Config{}).Address())
+		receipts, err := c.Submit(t.Context(), [][]byte{raw})
+		if err != nil || tx.ID(receipts[0].Id) != id {
+			t.Errorf("with another node: %v, %v", receipts, err)
+		}
+	})
 }
 
 // TestWordsOfANode: what a node says of a failure is one line, however long and of

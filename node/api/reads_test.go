@@ -12,6 +12,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"carbonledger/internal/longtest"
+	"carbonledger/internal/testdata/virtualtime"
 	"carbonledger/tx"
 )
 
@@ -74,22 +75,23 @@ func TestEveryConfidentialReadHasALine(t *testing.T) {
 // TestNoLineNoAnswer: what cannot be written down is not shown, and what everybody may see
 // is.
 func TestNoLineNoAnswer(t *testing.T) {
-	longtest.Slow(t)
 	t.Parallel()
-	s := market(t)
-	address := start(t, s, Config{}).Address()
-	s.set(func() { s.unwritten = errors.New("the disk is full") })
-	c := as(t, s, "auditor", address)
-	ctx := brief(t)
-	if out, err := c.ListMoney(ctx, &ListMoneyRequest{}); status.Code(err) != codes.Unavailable || out != nil || !strings.Contains(err.Error(), "cannot write its access log") {
-		t.Errorf("%v, %v", out, err)
-	}
-	if err := c.EachBlock(brief(t), 1, 1, false, func(*tx.BlockRecord) error { t.Error("a block was sent"); return nil }); err == nil {
-		t.Error("blocks were read")
-	}
-	if _, err := c.GetBulletin(t.Context(), &GetBulletinRequest{Day: today}); err != nil {
-		t.Errorf("a bulletin: %v", err)
-	}
+	virtualtime.Test(t, func(t *testing.T) {
+		s := market(t)
+		address := start(t, s, Config{}).Address()
+		s.set(func() { s.unwritten = errors.New("the disk is full") })
+		c := as(t, s, "auditor", address)
+		ctx := brief(t)
+		if out, err := c.ListMoney(ctx, &ListMoneyRequest{}); status.Code(err) != codes.Unavailable || out != nil || !strings.Contains(err.Error(), "cannot write its access log") {
+			t.Errorf("%v, %v", out, err)
+		}
+		if err := c.EachBlock(brief(t), 1, 1, false, func(*tx.BlockRecord) error { t.Error("a block was sent"); return nil }); err == nil {
+			t.Error("blocks were read")
+		}
+		if _, err := c.GetBulletin(t.Context(), &GetBulletinRequest{Day: today}); err != nil {
+			t.Errorf("a bulletin: %v", err)
+		}
+	})
 }
 
 // TestStrangersWriteNothing: with keys that the ledger does not know nobody fills a disk.

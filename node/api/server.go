@@ -25,6 +25,7 @@ import (
 	reflectionv1alpha "google.golang.org/grpc/reflection/grpc_reflection_v1alpha"
 
 	"carbonledger/internal/forwarded"
+	"carbonledger/internal/socket"
 	"carbonledger/node/secure"
 	"carbonledger/tx"
 )
@@ -202,7 +203,7 @@ func (c *Config) listen() (net.Listener, error) {
 	if c.Certificate == nil && c.GetCertificate == nil && !address.IP.IsLoopback() {
 		return nil, fmt.Errorf("api: %s can be reached from other machines, which needs a certificate: listen on 127.0.0.1", c.Listen)
 	}
-	l, err := net.Listen("tcp", c.Listen)
+	l, err := socket.Listen("tcp", c.Listen)
 	switch {
 	case errors.Is(err, syscall.EADDRINUSE):
 		return nil, fmt.Errorf("api: %s is in use: stop the other program, or choose another address with --api-listen (%w)", c.Listen, syscall.EADDRINUSE)

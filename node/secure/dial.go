@@ -14,6 +14,8 @@ import (
 	"net/url"
 	"time"
 
+	"carbonledger/internal/socket"
+
 	"golang.org/x/net/http/httpproxy"
 	"golang.org/x/net/proxy"
 )
@@ -48,7 +50,7 @@ func DialTCP(ctx context.Context, address string) (net.Conn, error) {
 		return nil, err
 	}
 	if via == nil {
-		return dialer.DialContext(ctx, "tcp", address)
+		return socket.Dial(dialer, ctx, "tcp", address)
 	}
 	ctx, cancel := context.WithTimeout(ctx, dialTime)
 	defer cancel()
