@@ -114,6 +114,7 @@ func TestNothingIsSentWhenTheSignerFails(t *testing.T) {
 }
 
 func TestDataDirectoryWithExternalKeys(t *testing.T) {
+	longtest.Slow(t)
 	fake, dir := signertest.New(t, "node", "cosign", "sm2"), filepath.Join(t.TempDir(), "data")
 	t.Setenv("CARBONLEDGER_PASSPHRASE", "a long enough passphrase")
 	create := []string{"init", "node", "--dir", dir, "--name", "n", "--site", "s", "--p2p", "/ip4/127.0.0.1/tcp/1", "--work-factor", "1"}

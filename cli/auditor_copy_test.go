@@ -18,6 +18,7 @@ import (
 	"carbonledger/cli/auditor"
 	"carbonledger/cli/clitest"
 	"carbonledger/cli/exit"
+	"carbonledger/cli/internal/pagetest"
 	"carbonledger/cli/localnet"
 	"carbonledger/internal/longtest"
 	"carbonledger/node/audit"
@@ -281,13 +282,13 @@ func TestResumedReport(t *testing.T) {
 		}
 		page, err := os.ReadFile(report)
 		noErrors(t, err)
-		shown, whole := clitest.ShownIn(t, string(page)), []string{"whole history", "every entry", "全部历史"}
+		shown, whole := pagetest.ShownIn(t, string(page)), []string{"whole history", "every entry", "全部历史"}
 		if !c.resumed {
-			clitest.RequireShown(t, shown, whole...)
+			pagetest.RequireShown(t, shown, whole...)
 			continue
 		}
-		clitest.RefuseShown(t, shown, whole...)
-		clitest.RequireShown(t, shown, fmt.Sprintf("read the log from entry %d, and executed it from entry %d", c.read, c.executed),
+		pagetest.RefuseShown(t, shown, whole...)
+		pagetest.RequireShown(t, shown, fmt.Sprintf("read the log from entry %d, and executed it from entry %d", c.read, c.executed),
 			fmt.Sprintf("自第%d号条目起读取日志，自第%d号条目起重新执行", c.read, c.executed))
 	}
 }

@@ -15,6 +15,7 @@ import (
 	"carbonledger/cli/exit"
 	"carbonledger/cli/internal/documents"
 	"carbonledger/cli/internal/documents/documentstest"
+	"carbonledger/cli/internal/pagetest"
 	"carbonledger/internal/longtest"
 )
 
@@ -105,7 +106,7 @@ func TestFilesOfAService(t *testing.T) {
 		`"files_verdict":"passed"`)
 	y.expect("auditor", y.audit(y.service, "--files-year", "2025", "--export", tables), 0, `"files_equal":5,`)
 	findings, _ := os.ReadFile(filepath.Join(tables, "findings.csv"))
-	clitest.RequireShown(t, string(findings), fmt.Sprintf("photo.jpg %x,answer.txt ", sha256.Sum256([]byte("photo"))))
+	pagetest.RequireShown(t, string(findings), fmt.Sprintf("photo.jpg %x,answer.txt ", sha256.Sum256([]byte("photo"))))
 	y.expect("auditor", y.audit(y.service, "--files-entity", "entity-2"), exit.Failed, "names no file")
 	y.expect("entity-2", audit, exit.Failed, "firms/entity-1/2025 could not be compared")
 	y.expect("auditor", y.audit(y.service, "--follow", "1s"), exit.BadUsage, "separate audit")

@@ -17,6 +17,7 @@ import (
 	"carbonledger/cli"
 	"carbonledger/cli/clitest"
 	"carbonledger/cli/exit"
+	"carbonledger/cli/internal/pagetest"
 	"carbonledger/internal/longtest"
 	"carbonledger/tx"
 	"carbonledger/tx/proof"
@@ -231,7 +232,7 @@ func TestReportWentOn(t *testing.T) {
 	if size := float64(sizeOf(t, note)); said["since_size"] != 1.0 || said["resumed_size"] != size || said["transactions"] != 0.0 {
 		t.Errorf("%v", said)
 	}
-	clitest.RequireShown(t, clitest.ShownIn(t, page), "Resumed at size")
+	pagetest.RequireShown(t, pagetest.ShownIn(t, page), "Resumed at size")
 }
 
 func TestAuditTimes(t *testing.T) {

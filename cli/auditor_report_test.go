@@ -13,6 +13,7 @@ import (
 
 	"carbonledger/cli/clitest"
 	"carbonledger/cli/exit"
+	"carbonledger/cli/internal/pagetest"
 	"carbonledger/cli/output"
 	"carbonledger/internal/longtest"
 	"carbonledger/tx"
@@ -25,7 +26,7 @@ import (
 // cells, and its texts word for word as one cell.
 func tablesIn(t *testing.T, page string) map[string][][]string {
 	t.Helper()
-	clitest.ShownIn(t, page) // nothing but what a page for people may have
+	pagetest.ShownIn(t, page) // nothing but what a page for people may have
 	root, err := html.Parse(strings.NewReader(page))
 	if err != nil {
 		t.Fatal(err)
@@ -248,10 +249,10 @@ func TestReport(t *testing.T) {
 
 	page, said := reported(t, 0, words...)
 	requireFigures(t, page, said)
-	clitest.RequireShown(t, clitest.ShownIn(t, page), "审计通过", "PASSED", "SCRIPT CLOCK", "|State roots|",
+	pagetest.RequireShown(t, pagetest.ShownIn(t, page), "审计通过", "PASSED", "SCRIPT CLOCK", "|State roots|",
 		"INSUFFICIENT_HOLDING "+tx.InsufficientHolding.TextChinese())
-	clitest.RefuseShown(t, clitest.ShownIn(t, page), "FAILED", "The first difference")
-	requireOrder(t, clitest.ShownIn(t, page), "PASSED", "|The market by year|", "|Conservation|",
+	pagetest.RefuseShown(t, pagetest.ShownIn(t, page), "FAILED", "The first difference")
+	requireOrder(t, pagetest.ShownIn(t, page), "PASSED", "|The market by year|", "|Conservation|",
 		"|Annex: hashes, keys and settings|", "SHA-256 of the genesis document")
 	const years = "[map[amount_yuan:120000.00 parties_trading:2 tonnes:1500 trades:1 trading_days:1 year:2024]] " +
 		"[map[complete:1 due:5100 entities:2 offset:5 surrendered:5000 year:2023]]"
@@ -287,8 +288,8 @@ func TestReport(t *testing.T) {
 	if len(failure) != 1 || failure[0][0] != said["failure"] || !strings.Contains(failure[0][0], name) {
 		t.Errorf("the failure is %q in the page, %q in JSON", failure, said["failure"])
 	}
-	clitest.RequireShown(t, clitest.ShownIn(t, page), "审计未通过", "FAILED", "The first difference")
-	clitest.RefuseShown(t, clitest.ShownIn(t, page), "PASSED", "|State roots|")
+	pagetest.RequireShown(t, pagetest.ShownIn(t, page), "审计未通过", "FAILED", "The first difference")
+	pagetest.RefuseShown(t, pagetest.ShownIn(t, page), "PASSED", "|State roots|")
 	notAddedUp(s, page, said, words)
 
 	// A checkpoint that does not count is a verdict; a log that is not there is none.
@@ -298,7 +299,7 @@ func TestReport(t *testing.T) {
 	}
 	page, said = reported(t, exit.Failed, words...)
 	requireFigures(t, page, said)
-	clitest.RequireShown(t, clitest.ShownIn(t, page), "FAILED", "does not count by the policy")
+	pagetest.RequireShown(t, pagetest.ShownIn(t, page), "FAILED", "does not count by the policy")
 	kept := filepath.Join(t.TempDir(), "report.html")
 	clitest.MustFail(t, exit.Failed, "there is no such directory", "audit", copied+"2", "--genesis", s.Genesis,
 		"--policy", policy, "--report", kept)
@@ -335,8 +336,8 @@ func TestReportOfCCERFeesAndCorrections(t *testing.T) {
 	if got := fmt.Sprint(said["ccer_trading"], said["fees"], said["corrections"]); got != want {
 		t.Errorf("the sums are %s", got)
 	}
-	requireOrder(t, clitest.ShownIn(t, page), "|Trading of CCER|", "settled 已交收", "|Trading fees|", "|Corrections|", "deposit 入金")
-	clitest.RequireShown(t, clitest.MustRun(t, words...), "settled", "84.80", "deposit")
+	requireOrder(t, pagetest.ShownIn(t, page), "|Trading of CCER|", "settled 已交收", "|Trading fees|", "|Corrections|", "deposit 入金")
+	pagetest.RequireShown(t, clitest.MustRun(t, words...), "settled", "84.80", "deposit")
 }
 
 // notAddedUp: an audit that ended before it added up the accounts shows no sums of
@@ -346,9 +347,9 @@ func notAddedUp(s *clitest.Solo, page string, said map[string]any, words []strin
 	if v, ok := said["conservation"]; !ok || v != nil {
 		s.T.Errorf("conservation in JSON: %v", v)
 	}
-	shown := clitest.ShownIn(s.T, page)
-	clitest.RequireShown(s.T, shown, "守恒", "The audit ended before the accounts were added up: conservation was not checked.")
-	clitest.RefuseShown(s.T, shown, "All accounts of the auditor's own ledger added up", "Money (yuan)", "What does not add up")
+	shown := pagetest.ShownIn(s.T, page)
+	pagetest.RequireShown(s.T, shown, "守恒", "The audit ended before the accounts were added up: conservation was not checked.")
+	pagetest.RefuseShown(s.T, shown, "All accounts of the auditor's own ledger added up", "Money (yuan)", "What does not add up")
 	r := clitest.Run(words...)
 	if !strings.Contains(r.Out, "not added up: the audit ended before\n") || strings.Contains(r.Out, "money yuan") {
 		s.T.Errorf("the audit prints\n%s", r.Out)

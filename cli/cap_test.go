@@ -7,6 +7,7 @@ import (
 
 	"carbonledger/cli/clitest"
 	"carbonledger/cli/exit"
+	"carbonledger/cli/internal/pagetest"
 	"carbonledger/cli/localnet"
 )
 
@@ -72,7 +73,7 @@ func TestPreviewShowsTheCap(t *testing.T) {
 	wantAll(t, preview("registry", n.issue("entity-2", "CEA23", "60,000")),
 		"Used of the 2023 cap of 500,000 t 2023年度配额总量（500,000吨）的已用量: 400,000 t -> 460,000 t",
 		"的剩余量: 100,000 t -> 40,000 t")
-	clitest.RefuseShown(t, preview("registry", n.issue("entity-2", "CEA22", "60,000")), " cap ")
+	pagetest.RefuseShown(t, preview("registry", n.issue("entity-2", "CEA22", "60,000")), " cap ")
 	wantAll(t, preview("registry", n.issue("entity-2", "CEA23", "100,001")), "OVER_VINTAGE_CAP", "raised that vintage's cap")
 	wantAll(t, preview("ministry", setCap("350,000")), "Used above the 2023 cap from 2024-01-01, with 400,000 t used",
 		"0 t -> 50,000 t", "1/1.14 of what is used of 2023 (400,000 t)")
@@ -84,7 +85,7 @@ func TestPreviewShowsTheCap(t *testing.T) {
 	n.Does("ministry", n.with("registry", "auction cancel A --document M-2 --reason withdrawn")...)
 	submitted := n.says("registry", "submit", waiting)
 	wantAll(t, submitted, "300,000 t -> 360,000 t")
-	clitest.RefuseShown(t, submitted, "400,000")
+	pagetest.RefuseShown(t, submitted, "400,000")
 }
 
 func TestAuditReportShowsTheCap(t *testing.T) {

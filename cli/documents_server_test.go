@@ -155,6 +155,7 @@ func (f *fixture) awaitUnhealthy() (err error) {
 }
 
 func TestVerificationReportIsConfidential(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	f := newFixture(t)
 	f.start()
@@ -335,6 +336,7 @@ func TestProjectAfterAnOpening(t *testing.T) {
 }
 
 func TestReadersDoNotWrite(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	f := newFixture(t)
 	f.start()

@@ -81,6 +81,7 @@ func TestCompaniesThatNamedABody(t *testing.T) {
 }
 
 func TestTrialNamesAllMissingValues(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	sheet := exampleSheet(t, t.TempDir(), "power", "year.csv")
 	diesel := "unit-1,1,fuels.diesel.amount_at,fired\nunit-1,1,fuels.diesel.carbon_method,default\n" +

@@ -64,6 +64,7 @@ func paperSheet(t *testing.T) (sheet, evidence string) {
 }
 
 func TestSectorWithoutForms(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	sheet, _ := paperSheet(t)
 	template := []string{"emission", "template", filepath.Join(t.TempDir(), "x.xlsx"), "--sector", "paper", "--year", "2025"}

@@ -8,11 +8,13 @@ import (
 
 	"carbonledger/cli/clitest"
 	"carbonledger/cli/exit"
+	"carbonledger/internal/longtest"
 )
 
 // TestFilesWithoutEnd: of a file that is named by mistake no more is read than what was
 // looked for can have.
 func TestFilesWithoutEnd(t *testing.T) {
+	longtest.Slow(t)
 	const endless = "/dev/zero"
 	o := clitest.NewOffline(t)
 	key, register := filepath.Join(t.TempDir(), "new.key"), t.TempDir()

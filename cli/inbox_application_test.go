@@ -6,6 +6,7 @@ import (
 
 	"carbonledger/cli/clitest"
 	"carbonledger/cli/exit"
+	"carbonledger/cli/internal/pagetest"
 	"carbonledger/internal/longtest"
 )
 
@@ -76,7 +77,7 @@ func TestOpeningEndsWithItsApplication(t *testing.T) {
 	w.fails(exit.BadUsage, "64 hexadecimal", "registry", open, application[:8])
 	w.do("registry", "inbox account open --yes --out", file, application)
 	id := w.do("registry", open, application).Request
-	clitest.RequireShown(t, w.shown("registry/registry-2", sign, id, "--submit=false"), application, "Confirm its ID")
+	pagetest.RequireShown(t, w.shown("registry/registry-2", sign, id, "--submit=false"), application, "Confirm its ID")
 	w.do("registry", "inbox account return --reason forged", application[:8])
 	w.fails(exit.Failed, "was returned", "registry", "inbox send", file)
 

@@ -10,6 +10,7 @@ import (
 	"carbonledger/cli/exit"
 	"carbonledger/cli/internal/documents"
 	"carbonledger/cli/internal/documents/inbox"
+	"carbonledger/cli/internal/pagetest"
 	"carbonledger/internal/longtest"
 )
 
@@ -57,7 +58,7 @@ func TestCosignersSeeVerificationAndTable(t *testing.T) {
 	clitest.MustFail(t, exit.Done, "rows cannot be shown: give --api",
 		"cosign", dir+"/1.tx", "--yes", "--out", dir+"/4.tx", "--genesis", w.Genesis, "--key", w.keyFile("region"))
 	for _, person := range []string{"region", "registry/registry-2", "region/region-2"} {
-		clitest.RequireShown(t, w.shown(person, sign, id), total, "entity-1")
+		pagetest.RequireShown(t, w.shown(person, sign, id), total, "entity-1")
 	}
 	w.equal(w.do("registry", "inbox show", id).State, "booked")
 }
@@ -69,7 +70,7 @@ func TestCosignersLearnOfFiles(t *testing.T) {
 	w.do("ministry", notice, file, "--text", file, "--out", file+".tx")
 	w.contains(w.shown("ministry", "inbox send", file+".tx"), "is not uploaded")
 	id := w.do("ministry", "inbox list").Request
-	clitest.RequireShown(t, w.shown("ministry", sign, id, "--submit=false"), "PUBLIC 公开", "is not uploaded", "documents get --request "+id)
+	pagetest.RequireShown(t, w.shown("ministry", sign, id, "--submit=false"), "PUBLIC 公开", "is not uploaded", "documents get --request "+id)
 	w.shown("ministry", "documents upload", file)
 	w.equal(strings.Contains(w.shown("ministry", sign, id, "--submit=false"), "warning"), false)
 	w.contains(w.shown("ministry/ministry-2", "cosign --yes --out", file+"2.tx", file+".tx"), "PUBLIC 公开")

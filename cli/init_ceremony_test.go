@@ -9,6 +9,7 @@ import (
 
 	"carbonledger/cli/clitest"
 	"carbonledger/genesis"
+	"carbonledger/internal/longtest"
 	"carbonledger/node/datadir"
 	"carbonledger/tx"
 	"carbonledger/tx/keyfile"
@@ -43,6 +44,7 @@ func holdCeremony(t *testing.T) (w workspace, agreed string) {
 }
 
 func TestCeremony(t *testing.T) {
+	longtest.Slow(t)
 	w, agreed := holdCeremony(t)
 	logKey, err := keyfile.Read("origin.key", "the usual passphrase")
 	w.must(err)
@@ -101,6 +103,7 @@ func TestInstitutionNoticesChanges(t *testing.T) {
 }
 
 func TestCeremonyRefuses(t *testing.T) {
+	longtest.Slow(t)
 	w, agreed := holdCeremony(t)
 	w.refuses(1, "registry.founder exists", initParty("registry", "@b.line"))
 	w.refuses(1, "registry.founder exists", initParty("registry", "--person third.key"))
@@ -129,6 +132,7 @@ func TestCeremonyRefuses(t *testing.T) {
 }
 
 func TestLaterValidatorGetsAWrappedKey(t *testing.T) {
+	longtest.Slow(t)
 	w, agreed := holdCeremony(t)
 	w.write("c.line", w.run(initNode("c")))
 	w.refuses(1, "not encrypted to this validator", "init join network.bundle --data c"+agreed)
@@ -142,6 +146,7 @@ func TestLaterValidatorGetsAWrappedKey(t *testing.T) {
 }
 
 func TestCeremonyWithMixedUpFiles(t *testing.T) {
+	longtest.Slow(t)
 	w, agreed := holdCeremony(t)
 	w.refuses(1, "a key of the party registry", "keys wrap registry.key @a.line --genesis genesis.toml --out x")
 	w.refuses(1, "key.line exists", "init service documents --config backup/toml")
@@ -166,6 +171,7 @@ func TestCeremonyWithMixedUpFiles(t *testing.T) {
 }
 
 func TestJoinKeepsAChangedExportToken(t *testing.T) {
+	longtest.Slow(t)
 	w, agreed := holdCeremony(t)
 	join := "init join network.bundle --config backup/toml" + agreed
 	w.write("backup/export.token", "the token of another network")
@@ -194,6 +200,7 @@ func TestWrappedKeyIsOnlyALogKey(t *testing.T) {
 }
 
 func TestCeremonyNoticesSlips(t *testing.T) {
+	longtest.Slow(t)
 	w, _ := holdCeremony(t)
 	w.refuses(1, "b is listed twice", initParty("registry", "@b.line @b.line --out x"))
 	w.refuses(1, "documents is listed twice", initParty("registry", "@documents.line @documents.line --out x"))
@@ -213,6 +220,7 @@ func TestCeremonyNoticesSlips(t *testing.T) {
 
 // TestConfigCheckAcceptsTheGuidesFiles has the settings of docs/operators/production.md.
 func TestConfigCheckAcceptsTheGuidesFiles(t *testing.T) {
+	longtest.Slow(t)
 	w, agreed := holdCeremony(t)
 	w.run("init join network.bundle --config backup/toml" + agreed)
 	w.write("backup/toml", w.read("backup/toml")+"\nto = ['copy']\nexport-token-file = 'export.token'")

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"carbonledger/cli/clitest"
+	"carbonledger/internal/longtest"
 	"carbonledger/node/datadir"
 	"carbonledger/tx"
 )
@@ -92,6 +93,7 @@ func initNode(name string) string {
 }
 
 func TestRepeatInitNode(t *testing.T) {
+	longtest.Slow(t)
 	w := newWorkspace(t)
 	line := initNode("a") + " --passphrase-file secret --generate-passphrase"
 	first, err := datadir.ParseLine(w.twice(line))
@@ -157,6 +159,7 @@ func TestRepeatInitAllAndConfig(t *testing.T) {
 }
 
 func TestRepeatRotation(t *testing.T) {
+	longtest.Slow(t)
 	for _, kind := range []string{"tls", "cosign-key", "node-key"} {
 		t.Run(kind, func(t *testing.T) {
 			w := newWorkspace(t)
@@ -185,6 +188,7 @@ func TestRepeatRotation(t *testing.T) {
 }
 
 func TestRepeatWithAGivenValue(t *testing.T) {
+	longtest.Slow(t)
 	w := newWorkspace(t)
 	w.run(initNode("a"))
 	for _, kind := range []string{"cosign-key", "node-key", "log-key"} {

@@ -10,6 +10,7 @@ import (
 
 	"carbonledger/cli/clitest"
 	"carbonledger/cli/exit"
+	"carbonledger/cli/internal/pagetest"
 	"carbonledger/cli/localnet"
 	"carbonledger/genesis"
 	"carbonledger/internal/longtest"
@@ -163,8 +164,8 @@ func TestEachExchangeControlsItsOwnDay(t *testing.T) {
 	m.expect("ccer-registry", "day reconcile 2024-01-03", exit.Done, "NOT reconciled: tonnes: CCER exchange 2, ledger 1")
 	stated := m.expect("ccer-exchange", "day state 2024-01-03 --trades 1 --tonnes 1 --yuan 88.00", exit.Done,
 		"Tonnes that the CCER exchange states")
-	clitest.RefuseShown(t, stated, "money of all sub-ledgers")
-	clitest.RefuseShown(t, m.expect("ccer-registry", "day reconcile 2024-01-03", exit.Done), "NOT reconciled")
+	pagetest.RefuseShown(t, stated, "money of all sub-ledgers")
+	pagetest.RefuseShown(t, m.expect("ccer-registry", "day reconcile 2024-01-03", exit.Done), "NOT reconciled")
 	m.shows("", "settlement 2024-01-03", `"reconciled":false`, `"ccer_reconciled":true`)
 	m.clock("2024-01-04T10:00")
 	m.does("entity-4", "order place WIND sell 1 --price 88.00")
@@ -226,7 +227,7 @@ func TestRepeatedOrderWithDurationIsPlacedOnce(t *testing.T) {
 	}
 	m.clock("2024-01-03T10:01")
 	stated := m.expect("entity-1", strings.Replace(place, "30m", "11:00", 1), exit.Done, "until 2024-01-03T11:00:00")
-	clitest.RefuseShown(t, stated, "This was signed before")
+	pagetest.RefuseShown(t, stated, "This was signed before")
 	m.expect("entity-1", place, exit.Done, "This was signed before", "until 2024-01-03T10:30:00")
 }
 

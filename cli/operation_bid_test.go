@@ -16,6 +16,7 @@ import (
 	"carbonledger/cli/internal/documents/store"
 	"carbonledger/genesis"
 	"carbonledger/internal/envelope"
+	"carbonledger/internal/longtest"
 	"carbonledger/node/api"
 	"carbonledger/tx"
 )
@@ -193,6 +194,7 @@ func TestSealedBidRefusals(t *testing.T) {
 }
 
 func TestSealedBidWithTwoPersons(t *testing.T) {
+	longtest.Slow(t)
 	a := newSealedAuction(t)
 	a.Does(bidder, "policy", "set", "Bid", "--persons", "2", "--cosign", a.keyFile(cobidder))
 	other := a.signs(bidder, sealedBid, "--cosign", a.keyFile(cobidder)).Code

@@ -8,6 +8,7 @@ import (
 
 	"carbonledger/cli/clitest"
 	"carbonledger/cli/exit"
+	"carbonledger/cli/internal/pagetest"
 	"carbonledger/cli/localnet"
 	"carbonledger/tx"
 	"carbonledger/tx/keyfile"
@@ -39,7 +40,7 @@ func TestLimitsAndPoliciesReachOrderFiles(t *testing.T) {
 	}
 	run("entity-1", limit+" --tonnes 1,234")
 	refused := clitest.Run(as("entity-1", limit+" --none --yes")...)
-	clitest.RequireShown(t, refused.Out+refused.Err, "key limit", "right to approve")
+	pagetest.RequireShown(t, refused.Out+refused.Err, "key limit", "right to approve")
 
 	run("bank", "deposit --to entity-1 --yuan 1,000,000")
 	run("timekeeper", "clock set 2024-01-02T10:00:00+08:00")
@@ -47,7 +48,7 @@ func TestLimitsAndPoliciesReachOrderFiles(t *testing.T) {
 	const sign = "order sign --side buy --instrument CEA22 --tonnes 2,000 --limit 79.50 --day 2024-01-02 "
 	run("entity-1", sign+"--reference A --out DIR/a")
 	refused = clitest.Run(as("exchange", "order register DIR/a --yes")...)
-	clitest.RequireShown(t, refused.Out+refused.Err, "MISSING_SECOND_PERSON", "order cosign")
+	pagetest.RequireShown(t, refused.Out+refused.Err, "MISSING_SECOND_PERSON", "order cosign")
 	const cosign = "order cosign DIR/a --out DIR/b --yes"
 	clitest.MustFail(t, exit.BadUsage, "already signed", as("entity-1", cosign)...)
 	clitest.MustFail(t, exit.BadUsage, "not an order of entity-2", as("entity-2", cosign)...)
@@ -55,8 +56,8 @@ func TestLimitsAndPoliciesReachOrderFiles(t *testing.T) {
 	run("exchange", "order register DIR/b")
 
 	policy := clitest.Run(as("entity-1", "policy set PlaceOrder --persons 2 --cosign DIR/manager.key --yes")...)
-	clitest.RequireShown(t, policy.Err, "OfferBlock", "RegisterOrder", "TradeCCER")
-	clitest.RequireShown(t, clitest.MustRun(t, as("entity-1", "query party entity-1")...), "OfferBlock", "1,234")
+	pagetest.RequireShown(t, policy.Err, "OfferBlock", "RegisterOrder", "TradeCCER")
+	pagetest.RequireShown(t, clitest.MustRun(t, as("entity-1", "query party entity-1")...), "OfferBlock", "1,234")
 	run("entity-1", sign+"--reference C --out DIR/c --cosign DIR/manager.key")
 	run("exchange", "order register DIR/c")
 }

@@ -10,6 +10,7 @@ import (
 	"carbonledger/cli/clitest"
 	"carbonledger/cli/exit"
 	"carbonledger/cli/localnet"
+	"carbonledger/internal/longtest"
 )
 
 // season is a ledger on which the province receives the vintage 2023 for its companies.
@@ -77,6 +78,7 @@ func (s season) holds(party string, want int) {
 const releaseCEA23 = "transfer-by-law --kind release --instrument CEA23 --document "
 
 func TestReleaseTableBooksOnce(t *testing.T) {
+	longtest.Slow(t)
 	s := newSeason(t)
 	s.allocate("entity-1", 900, 900)
 	s.allocate("entity-2", 400, 400)

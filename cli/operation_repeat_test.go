@@ -9,6 +9,7 @@ import (
 
 	"carbonledger/cli/clitest"
 	"carbonledger/cli/exit"
+	"carbonledger/cli/internal/pagetest"
 	"carbonledger/internal/longtest"
 	"carbonledger/node/api"
 	"carbonledger/tx"
@@ -173,10 +174,10 @@ func TestRepeatedDryRunAndJournal(t *testing.T) {
 	m.expect("entity-1", stopOrders+" --out DIR/stop", exit.Done)
 	const journal = "submit DIR/stop --journal DIR/journal"
 	m.expect("entity-1", journal, exit.Done)
-	clitest.RefuseShown(t, m.expect("entity-1", journal, exit.Done, "from the journal"), "warning")
-	clitest.RefuseShown(t, m.expect("entity-1", stopOrders+" --dry-run", exit.Done, bookedEarlier), "would be")
+	pagetest.RefuseShown(t, m.expect("entity-1", journal, exit.Done, "from the journal"), "warning")
+	pagetest.RefuseShown(t, m.expect("entity-1", stopOrders+" --dry-run", exit.Done, bookedEarlier), "would be")
 	m.expect("entity-1", placeOrder+" --reference P", exit.Done)
-	clitest.RefuseShown(t, m.expect("entity-1", placeOrder+" --reference P --dry-run", exit.Done, bookedEarlier), "would be")
+	pagetest.RefuseShown(t, m.expect("entity-1", placeOrder+" --reference P --dry-run", exit.Done, bookedEarlier), "would be")
 	m.expect("entity-1", stopOrders+" --dry-run", exit.Failed, bookedEarlier, "orders are open")
 	m.expect("entity-1", stopOrders+" --dry-run --json", exit.Failed, `"booking":"found"`, `"orders_open":"yes"`)
 	m.expect("entity-1", journal, exit.Done, "from the journal", "warning: orders are open")

@@ -6,6 +6,7 @@ import (
 
 	"carbonledger/cli/clitest"
 	"carbonledger/cli/exit"
+	"carbonledger/cli/internal/pagetest"
 	"carbonledger/cli/localnet"
 	"carbonledger/internal/longtest"
 )
@@ -21,7 +22,7 @@ func TestKeyRightsChangeAtOnce(t *testing.T) {
 	refused := func(args []string, want string) {
 		t.Helper()
 		result := clitest.Run(args...)
-		clitest.RequireShown(t, result.Out+result.Err, want)
+		pagetest.RequireShown(t, result.Out+result.Err, want)
 	}
 	for flags, want := range map[string]string{
 		"": "required flags:\n      --rights", "--rights=": "key revoke", "--rights sign": "use prepare",
@@ -32,7 +33,7 @@ func TestKeyRightsChangeAtOnce(t *testing.T) {
 	refused(set("--rights view"), "TOO_FEW_PERSONS")
 
 	clitest.MustRun(t, set("--rights view,prepare")...)
-	clitest.RequireShown(t, clitest.MustRun(t, s.As("entity-1", "query", "party", "entity-1")...), "prepare,view")
+	pagetest.RequireShown(t, clitest.MustRun(t, s.As("entity-1", "query", "party", "entity-1")...), "prepare,view")
 	refused(set("--rights all"), "MISSING_RIGHT")
 
 	holdings := s.As("entity-1", "query", "holdings", "entity-1")

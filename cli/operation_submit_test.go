@@ -264,6 +264,7 @@ func TestSubmitRefuses(t *testing.T) {
 }
 
 func TestReceipt(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	s := clitest.NewSolo(t)
 	file := s.Signs("bank", "deposit", "--to", "entity-1", "--yuan", "1")

@@ -259,6 +259,7 @@ func (e *editor) Write(b []byte) (int, error) {
 }
 
 func TestRefusedUploadSignsNothing(t *testing.T) {
+	longtest.Slow(t)
 	s := newServed(t)
 	large := clitest.TextFile(t, strings.Repeat("x", maxUpload+1))
 	s.sign(exit.Failed, "verifier", recordReport+large, "nothing was signed", large, "compress or split", "--upload never")
@@ -271,6 +272,7 @@ func TestRefusedUploadSignsNothing(t *testing.T) {
 }
 
 func TestUploadedEvidenceIsTraced(t *testing.T) {
+	longtest.Slow(t)
 	s, sheet := newServed(t), exampleSheet(t, t.TempDir(), "power", "year.csv")
 	s.sign(exit.Done, "ministry", "emission edition publish --year 2025 --document E")
 	s.sign(exit.Done, "region", "emission enrol entity-1 --year 2025 --document L")

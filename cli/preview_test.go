@@ -14,6 +14,7 @@ import (
 	"carbonledger/cli"
 	"carbonledger/cli/clitest"
 	"carbonledger/cli/exit"
+	"carbonledger/cli/internal/pagetest"
 	"carbonledger/internal/longtest"
 	"carbonledger/internal/previewing"
 	"carbonledger/node/api"
@@ -228,22 +229,22 @@ func TestDryRunOfATakingNamesItsFills(t *testing.T) {
 	m.does("entity-1", "order place CEA23 sell 3,000 --price 79.00")
 	m.does("entity-1", "order place CEA23 sell 3,000 --price 84.00")
 	take := m.As("entity-2", strings.Fields("order take CEA23 buy 5,000 --up-to 84.00 --yes --pending "+t.TempDir())...)
-	clitest.RequireShown(t, clitest.Run(append(take, "--dry-run")...).Err,
+	pagetest.RequireShown(t, clitest.Run(append(take, "--dry-run")...).Err,
 		"5,000 t traded, 0 t stay open", "3,000 t at 79.00", "2,000 t at 84.00")
 	var got previewJSON
 	if err := json.Unmarshal([]byte(clitest.MustRun(t, append(take, "--dry-run", "--json")...)), &got); err != nil ||
 		fmt.Sprint(got.Preview.Orders) != "[{[{79.00} {84.00}]}]" {
 		t.Errorf("%+v, %v", got, err)
 	}
-	clitest.RefuseShown(t, clitest.Run(take...).Err, "Booked", "warning", "note")
+	pagetest.RefuseShown(t, clitest.Run(take...).Err, "Booked", "warning", "note")
 
 	m.does("entity-1", "order place CEA23 sell 5 --price 85.00 --prepare")
 	waiting := clitest.MustRun(t, m.As("entity-1", "query", "prepared", "entity-1", "--json")...)
-	clitest.RequireShown(t, waiting, `"state":"waiting"`, `"refusal":""`)
+	pagetest.RequireShown(t, waiting, `"state":"waiting"`, `"refusal":""`)
 	m.does("timekeeper", "clock set 2024-01-02T16:00:00+08:00")
 	late := strings.Fields("order place CEA23 sell 1 --price 79.00 --yes --out " + t.TempDir() + "/1.tx")
 	r := clitest.Run(m.As("entity-1", late...)...)
-	clitest.RequireShown(t, r.Err, previewRefused, "not now: ")
+	pagetest.RequireShown(t, r.Err, previewRefused, "not now: ")
 }
 
 // earlierRelease is a ledger without previews.

@@ -15,6 +15,7 @@ import (
 
 	"carbonledger/cli/clitest"
 	"carbonledger/cli/exit"
+	"carbonledger/cli/internal/pagetest"
 	"carbonledger/genesis"
 	"carbonledger/internal/doublesign"
 	"carbonledger/node/remote"
@@ -246,7 +247,7 @@ func TestAuditNamesDoubleSigners(t *testing.T) {
 	if lines := strings.Split(out, "\n"); !strings.Contains(lines[1], "wuhan-1 signed two hashes at height 12") {
 		t.Errorf("the audit prints\n%s", out)
 	}
-	clitest.RequireShown(t, clitest.ShownIn(t, string(page)), "double signing")
+	pagetest.RequireShown(t, pagetest.ShownIn(t, string(page)), "double signing")
 
 	r := clitest.Run("audit", validator.URL, fork, "--genesis", s.Genesis, "--json", "--dir", t.TempDir())
 	var got struct {

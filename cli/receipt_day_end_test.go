@@ -13,6 +13,8 @@ import (
 
 	"carbonledger/cli/clitest"
 	"carbonledger/cli/exit"
+	"carbonledger/cli/internal/pagetest"
+	"carbonledger/internal/longtest"
 	"carbonledger/tx"
 	"carbonledger/tx/proof"
 )
@@ -125,6 +127,7 @@ func withoutZeros(all map[string]string) map[string]string {
 }
 
 func TestVerifiedDayEndEqualsTheLedger(t *testing.T) {
+	longtest.Slow(t)
 	s := bookedAfterTheClose(t)
 	const tooEarly, tooLate = "fetch it again without --from", "cannot prove that nothing else was booked"
 	for _, c := range []struct {
@@ -211,7 +214,7 @@ func TestEvidenceNamesItsMoment(t *testing.T) {
 	clitest.MustRun(t, "audit", s.Publish(), "--genesis", s.Genesis, "--report", report)
 	content, err := os.ReadFile(report)
 	noErrors(t, err)
-	wantWords(t, clitest.ShownIn(t, string(content)), "2025-03-08T09:00:00")
+	wantWords(t, pagetest.ShownIn(t, string(content)), "2025-03-08T09:00:00")
 }
 
 func TestDayEndInEveryFormat(t *testing.T) {

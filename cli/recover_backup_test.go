@@ -88,6 +88,7 @@ func (d *disaster) size() uint64 {
 }
 
 func TestApplyNamesTheFlagForTheLogKeysPassphrase(t *testing.T) {
+	longtest.Slow(t)
 	s := clitest.NewSolo(t)
 	depositMany(t, s, 1)
 	d, secret := newDisaster(t, s, true), clitest.TextFile(t, "one of its own\n")
@@ -219,6 +220,7 @@ func TestRecoveryPlannedInACopy(t *testing.T) {
 }
 
 func TestPlanPrintsAnApplyCommandThatWorks(t *testing.T) {
+	longtest.Slow(t)
 	s := clitest.NewSolo(t)
 	depositMany(t, s, 1)
 	d := newDisaster(t, s, true)

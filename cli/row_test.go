@@ -14,6 +14,7 @@ import (
 	"carbonledger/cli/clitest"
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
+	"carbonledger/cli/internal/pagetest"
 	"carbonledger/cli/localnet"
 	"carbonledger/cli/web"
 	"carbonledger/genesis"
@@ -98,9 +99,9 @@ func TestRowReachesEveryUser(t *testing.T) {
 		"--policy", fetch("query", "policy"), "--out", path)
 	certificate, err := os.ReadFile(path)
 	must(err)
-	shown := clitest.ShownIn(t, string(certificate))
-	clitest.RequireShown(t, shown, "母公司", "Parent company|entity-2|", "Proof of ownership|D-1|")
-	clitest.RefuseShown(t, shown, "D-2", "Corporate group")
+	shown := pagetest.ShownIn(t, string(certificate))
+	pagetest.RequireShown(t, shown, "母公司", "Parent company|entity-2|", "Proof of ownership|D-1|")
+	pagetest.RefuseShown(t, shown, "D-2", "Corporate group")
 
 	// The Verify page's comparison of every word.
 	document, err := genesis.Read(s.Genesis)

@@ -13,7 +13,9 @@ import (
 	"carbonledger/cli/exit"
 	"carbonledger/cli/internal/parse"
 	"carbonledger/genesis"
+	"carbonledger/internal/longtest"
 	"carbonledger/internal/rolename"
+	"carbonledger/internal/testdata/virtualtime"
 	"carbonledger/tx"
 
 	"github.com/spf13/cobra"
@@ -51,6 +53,7 @@ func mistakes(cmd *cobra.Command) [][]string {
 }
 
 func TestNoUsageErrorIsInTheLibrarysWords(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	for path, cmd := range listedCommands() {
 		for _, args := range mistakes(cmd) {
@@ -134,6 +137,7 @@ func TestVersionFlag(t *testing.T) {
 }
 
 func TestWrongPortIsExplained(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	for _, http2 := range []bool{false, true} {
 		server := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
@@ -186,21 +190,23 @@ func TestTakingOnAClosedDayNamesTheNextStep(t *testing.T) {
 
 func TestRolesByTheManualsWords(t *testing.T) {
 	t.Parallel()
-	for word, want := range map[string]tx.Role{
-		"company": tx.KeyEmittingEntity, "entity": tx.KeyEmittingEntity, "Province": tx.RegionDepartment,
-		"verification body": tx.VerificationBody, "verification-body": tx.VerificationBody, "结算银行": tx.SettlementBank,
-	} {
-		if got, err := parse.Role(word); got != want {
-			t.Errorf("%s is read as %v, %v", word, got, err)
+	virtualtime.Test(t, func(t *testing.T) {
+		for word, want := range map[string]tx.Role{
+			"company": tx.KeyEmittingEntity, "entity": tx.KeyEmittingEntity, "Province": tx.RegionDepartment,
+			"verification body": tx.VerificationBody, "verification-body": tx.VerificationBody, "结算银行": tx.SettlementBank,
+		} {
+			if got, err := parse.Role(word); got != want {
+				t.Errorf("%s is read as %v, %v", word, got, err)
+			}
 		}
-	}
-	for want := range rolename.Of {
-		got, err := parse.Role(genesis.RoleName(want))
-		if got != want {
-			t.Errorf("the genesis document's name of %v is read as %v, %v", want, got, err)
+		for want := range rolename.Of {
+			got, err := parse.Role(genesis.RoleName(want))
+			if got != want {
+				t.Errorf("the genesis document's name of %v is read as %v, %v", want, got, err)
+			}
 		}
-	}
-	for _, word := range strings.Split(strings.Replace(parse.Roles, " or ", ", ", 1), ", ") {
-		clitest.MustFail(t, exit.Failed, "not reachable", "query", "parties", "--role", word, "--api", "127.0.0.1:1")
-	}
+		for _, word := range strings.Split(strings.Replace(parse.Roles, " or ", ", ", 1), ", ") {
+			clitest.MustFail(t, exit.Failed, "not reachable", "query", "parties", "--role", word, "--api", "127.0.0.1:1")
+		}
+	})
 }

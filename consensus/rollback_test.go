@@ -58,6 +58,7 @@ func TestLost(t *testing.T) {
 // TestStartsOfACopy checks that a copied data directory is detected even after unconfirmed restarts have raised its
 // start count above the original's. The original may restart any number of times.
 func TestStartsOfACopy(t *testing.T) {
+	longtest.Slow(t)
 	longtest.Sequential(t)
 	begun := func(fs vfs.FS, admitted bool) *persistedState {
 		t.Helper()

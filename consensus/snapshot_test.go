@@ -318,6 +318,7 @@ func TestBadSnapshots(t *testing.T) {
 // TestFlippedSnapshot checks that a snapshot with a flipped byte, which Raft's own checksum did not catch, never yields
 // a different ledger.
 func TestFlippedSnapshot(t *testing.T) {
+	longtest.Slow(t)
 	longtest.Sequential(t)
 	h := newHistory(t, 64)
 	good := leaders(t, h, 50).content

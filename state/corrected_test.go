@@ -14,7 +14,7 @@ import (
 	"carbonledger/tx"
 )
 
-var correctionSeeds = flag.Uint64("corrections", 300, "number of histories of the TestCorrected tests")
+var correctionSeeds = flag.Uint64("corrections", longtest.Size[uint64](100, 300), "number of histories of the TestCorrected tests")
 
 // TestCorrectedEqualsRight plays two equal companies with the same habits through 2024 and 2025. One has the right
 // figures from the start. The other has wrong ones, and is corrected at random stages. In the end both must have the

@@ -19,6 +19,7 @@ import (
 // TestEpochs checks that every block that closed a day has the root of the history at its height, despite crashes, and
 // that the proven records agree with the statements.
 func TestEpochs(t *testing.T) {
+	longtest.Slow(t)
 	longtest.Sequential(t)
 	made, blocks := history(t, 3, 150)
 	r := rand.New(rand.NewPCG(3, 2))

@@ -108,6 +108,7 @@ func (s *script) comparePast() {
 // TestPast checks that, despite crashes, the history gives the state that each height had, and that an instant maps to
 // the newest height that is not after it.
 func TestPast(t *testing.T) {
+	longtest.Slow(t)
 	longtest.Sequential(t)
 	made, blocks := history(t, 5, 90)
 	r := rand.New(rand.NewPCG(5, 1))

@@ -356,7 +356,7 @@ func TestPreviewsOfRuleScripts(t *testing.T) {
 	longtest.Slow(t)
 	seen := &previewCoverage{operations: map[string]bool{}, outdated: map[string]bool{}}
 	datadriven.Walk(t, "testdata/rules", func(t *testing.T, path string) {
-		for version := uint32(1); version <= state.ProtocolVersion; {
+		for version := longtest.Size[uint32](state.ProtocolVersion, 1); version <= state.ProtocolVersion; {
 			s := newScript(t)
 			s.asked, s.version, seen.height = asked{}, version, 0
 			playRules(t, path, func(t *testing.T, d *datadriven.TestData) string {

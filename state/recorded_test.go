@@ -41,21 +41,26 @@ func hashesFile(version uint32) string { return fmt.Sprintf("testdata/version%d-
 func TestGoldenVersions(t *testing.T) {
 	longtest.Sequential(t)
 	for version := uint32(2); version <= lastReleasedVersion; version++ {
-		packed, err := os.ReadFile(blocksFile(version))
-		noError(t, err)
-		unpacked, err := gzip.NewReader(bytes.NewReader(packed))
-		noError(t, err)
-		var ledgers []recordedLedger
-		noError(t, gob.NewDecoder(unpacked).Decode(&ledgers))
-		want := pinnedLines(t, hashesFile(version))
-		if len(ledgers) != len(want) {
-			t.Fatalf("version %d has %d ledgers and %d hashes", version, len(ledgers), len(want))
-		}
-		for i, l := range ledgers {
-			if have := l.replay(t); have != want[i] {
-				t.Errorf("protocol version %d has changed: make the change depend on a later version\nhave %s\nwant %s", version, have, want[i])
+		t.Run(fmt.Sprint("version ", version), func(t *testing.T) {
+			if version < lastReleasedVersion {
+				longtest.Slow(t)
 			}
-		}
+			packed, err := os.ReadFile(blocksFile(version))
+			noError(t, err)
+			unpacked, err := gzip.NewReader(bytes.NewReader(packed))
+			noError(t, err)
+			var ledgers []recordedLedger
+			noError(t, gob.NewDecoder(unpacked).Decode(&ledgers))
+			want := pinnedLines(t, hashesFile(version))
+			if len(ledgers) != len(want) {
+				t.Fatalf("version %d has %d ledgers and %d hashes", version, len(ledgers), len(want))
+			}
+			for i, l := range ledgers {
+				if have := l.replay(t); have != want[i] {
+					t.Errorf("protocol version %d has changed: make the change depend on a later version\nhave %s\nwant %s", version, have, want[i])
+				}
+			}
+		})
 	}
 }
 

@@ -421,7 +421,8 @@ func TestRules(t *testing.T) {
 			if s.chosen == 0 {
 				break
 			}
-			version = s.chosen + 1
+			// The sample is the file's oldest version and the newest. TestGoldenVersions pins those in between.
+			version = max(s.chosen+1, longtest.Size[uint32](state.ProtocolVersion, 0))
 		}
 	})
 	t.Run("rows of the table", func(t *testing.T) { showFrame(t, all) })

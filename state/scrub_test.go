@@ -17,6 +17,7 @@ import (
 // TestScrubOfIndexes checks that the scrub finds a changed byte in the log's indexes, a statement's entries or the
 // block summaries, even if the checksums are valid.
 func TestScrubOfIndexes(t *testing.T) {
+	longtest.Slow(t)
 	longtest.Sequential(t)
 	s, blocks := history(t, 11, 40)
 	s.open()

@@ -55,6 +55,7 @@ func inName(t testing.TB, d dated, party string) string {
 // TestStatements checks that a party's statement has exactly the recorded transactions that it sent and an entry for
 // every block that changed its records, and that the listed writes match the ledger.
 func TestStatements(t *testing.T) {
+	longtest.Slow(t)
 	longtest.Sequential(t)
 	s, blocks := history(t, 11, 120)
 	s.open()

@@ -34,6 +34,7 @@ func eachReleasedVersion(t *testing.T, check func(t *testing.T, version uint32))
 // TestNewerOperationsLeaveNoRecord: a block with an operation that is newer than the ledger, alone or prepared, gives
 // the hash of a block with a transaction that cannot be decoded, which is all that an older program sees.
 func TestNewerOperationsLeaveNoRecord(t *testing.T) {
+	longtest.Slow(t)
 	longtest.Sequential(t)
 	eachReleasedVersion(t, checkNewerOperations)
 }

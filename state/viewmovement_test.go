@@ -19,6 +19,10 @@ func TestMovementsOfASettlementInParts(t *testing.T) {
 	longtest.Slow(t)
 	const trades = 2200
 	for version := uint32(2); version <= state.ProtocolVersion; version++ {
+		// Version 2 has its own code for movements.
+		if version > 2 && version < longtest.Size[uint32](state.ProtocolVersion, 3) {
+			continue
+		}
 		t.Run(fmt.Sprint("version ", version), func(t *testing.T) {
 			s := newLargeScript(t, version, 2)
 			s.accept("ministry p: parameter name=engine.day value=ledger from=20240102 ; " +

@@ -78,6 +78,7 @@ const (
 // Each check catches a fault, and passes the same steps without it. The fault is one of protocol version 2, or else
 // planted in the snapshot.
 func TestWholeMarketCatchesFaults(t *testing.T) {
+	longtest.Slow(t)
 	longtest.Sequential(t)
 	for _, c := range []struct {
 		check, want, steps string

@@ -17,7 +17,6 @@ package state_test
 import (
 	"flag"
 	"fmt"
-	"runtime/debug"
 	"testing"
 
 	"carbonledger/internal/longtest"
@@ -50,7 +49,6 @@ func TestWholeMarket(t *testing.T) {
 	if !known || options.version < 2 || options.version > state.ProtocolVersion {
 		t.Fatalf("-only must name a check, and -protocol a version from 2 to %d", state.ProtocolVersion)
 	}
-	defer debug.SetGCPercent(debug.SetGCPercent(400))
 	reached, passed := map[string]int{}, 0
 	for seed := *simFirstSeed; seed < *simFirstSeed+*simSeeds; seed++ {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {

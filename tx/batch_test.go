@@ -11,6 +11,8 @@ import (
 
 	"github.com/oasisprotocol/curve25519-voi/curve/scalar"
 	"github.com/oasisprotocol/curve25519-voi/primitives/ed25519"
+
+	"carbonledger/internal/longtest"
 )
 
 // oddPoints are encodings on which implementations differ: of small order, and not canonical.
@@ -80,6 +82,7 @@ func shifted(k PrivateKey, message, r []byte) []byte {
 // TestBatchIsSingle checks that each signature in a batch gets the same verdict as from the library's single
 // verification.
 func TestBatchIsSingle(t *testing.T) {
+	longtest.Slow(t)
 	r := rand.New(rand.NewPCG(1, 2))
 	var keys []PrivateKey
 	for i := range 40 {

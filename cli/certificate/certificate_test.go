@@ -9,6 +9,7 @@ import (
 
 	"carbonledger/cli/certificate"
 	"carbonledger/cli/internal/pagetest"
+	"carbonledger/internal/longtest"
 	"carbonledger/tx"
 	"carbonledger/tx/proof"
 	"carbonledger/tx/proof/prooftest"
@@ -148,6 +149,7 @@ func TestCertificateEscapes(t *testing.T) {
 
 // TestCertificateAltered: one byte anywhere, and the page no longer passes.
 func TestCertificateAltered(t *testing.T) {
+	longtest.Slow(t)
 	l := prooftest.New(t)
 	approval := l.Book("region", tx.Receipt{}, decide("plant", "S-1", true))
 	page := []byte(certified(t, l, approval))

@@ -17,10 +17,10 @@ import (
 // Traded is a network on which a little happened in every table.
 func Traded(t *testing.T) *Solo {
 	t.Helper()
-	return TradedWith(t)
+	return CopyOf(t, "traded", func() *Solo { return TradedWith(t) })
 }
 
-// TradedWith is Traded with further flags for "init".
+// TradedWith founds another such network, with further flags for "init".
 func TradedWith(t *testing.T, flags ...string) *Solo {
 	t.Helper()
 	s := NewSolo(t, append(flags, "--parameter", "obligation.deadline.2023=2024-12-31")...)

@@ -51,6 +51,8 @@ type Solo struct {
 	Lost    error // what Submit answers after its effect; nil: the receipts
 	Refused error // what Submit answers in place of any effect
 	Lies    func(api.View) api.View
+
+	requests [][][]byte // those that made a block
 }
 
 // NewSolo founds a network with the parties of init --all.
@@ -137,6 +139,7 @@ func (s *Solo) Submit(_ context.Context, raws [][]byte) ([]tx.Receipt, error) {
 		return nil, err
 	}
 	s.Submits++
+	s.requests = append(s.requests, raws)
 	if s.Lost != nil {
 		return nil, s.Lost
 	}

@@ -13,6 +13,7 @@ import (
 	"carbonledger/cli/internal/table"
 	"carbonledger/internal/bilingual"
 	"carbonledger/internal/emissionsample"
+	"carbonledger/internal/longtest"
 	"carbonledger/state/edition"
 	"carbonledger/tx"
 
@@ -95,6 +96,7 @@ func outcome(s *sheet, err error) string {
 }
 
 func TestEveryLayoutFilesTheSame(t *testing.T) {
+	longtest.Slow(t)
 	e := bundled(t, 2025)
 	all := &sheet{edition: e, year: 2025}
 	for sector := tx.Power; sector <= tx.Aluminium; sector++ {

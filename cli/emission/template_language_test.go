@@ -9,6 +9,7 @@ import (
 	"carbonledger/cli/internal/emissionname"
 	"carbonledger/cli/internal/table"
 	"carbonledger/cli/internal/workbook"
+	"carbonledger/internal/longtest"
 	"carbonledger/tx"
 
 	"github.com/xuri/excelize/v2"
@@ -38,6 +39,7 @@ func TestEnglishTemplate(t *testing.T) {
 
 // A verifier copies a label and a value from a screen into a correction.
 func TestShownValuesAreReadBack(t *testing.T) {
+	longtest.Slow(t)
 	e := bundled(t, 2025)
 	for sector := tx.Power; sector <= tx.Aluminium; sector++ {
 		top := formOf(e, sector, "")

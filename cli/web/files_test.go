@@ -22,6 +22,7 @@ import (
 	"carbonledger/cli/clitest"
 	"carbonledger/cli/internal/documents"
 	"carbonledger/cli/internal/documents/documentstest"
+	"carbonledger/cli/internal/pagetest"
 	"carbonledger/cli/web"
 	"carbonledger/internal/browsertest"
 	"carbonledger/internal/longtest"
@@ -78,8 +79,8 @@ func TestPublicFiles(t *testing.T) {
 	s.Does("region", append(strings.Fields(fine+"--document F-1 --file"), decision)...)
 	s.Does("region", strings.Fields(fine+"--document F-2")...)
 	sum := fmt.Sprintf("%x", sha256.Sum256([]byte("fined")))
-	clitest.RequireShown(t, clitest.MustRun(t, "emission", "enforcement", "list", "--api", s.Address), sum)
-	clitest.RequireShown(t, clitest.MustRun(t, "query", "notice", "1", "--api", s.Address), "map.svg")
+	pagetest.RequireShown(t, clitest.MustRun(t, "emission", "enforcement", "list", "--api", s.Address), sum)
+	pagetest.RequireShown(t, clitest.MustRun(t, "query", "notice", "1", "--api", s.Address), "map.svg")
 
 	address := fileSite(t, s, service.URL)
 	links := fileLinks(t, address+"/notices/1")
@@ -177,7 +178,7 @@ func TestFilesFromAFaultyService(t *testing.T) {
 		"Content-Type": "application/octet-stream", "Content-Disposition": "attachment", "Content-Security-Policy": "sandbox",
 		"X-Content-Type-Options": "nosniff",
 	} {
-		clitest.RequireShown(t, answer.Header.Get(name), want)
+		pagetest.RequireShown(t, answer.Header.Get(name), want)
 	}
 	open := func(folder string) *http.Response {
 		answer, err := http.Get(address + folder + "/" + sum)

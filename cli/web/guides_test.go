@@ -9,9 +9,11 @@ import (
 
 	"carbonledger/cli/clitest"
 	"carbonledger/docs"
+	"carbonledger/internal/longtest"
 )
 
 func TestTranslatedGuides(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	root := site(t, clitest.NewSolo(t))
 	const desk = "/guides/institutions/desk"

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"carbonledger/cli/clitest"
+	"carbonledger/cli/internal/pagetest"
 	"carbonledger/tx"
 )
 
@@ -34,7 +35,7 @@ func TestFineOfATraderIsShown(t *testing.T) {
 	if _, page := get(t, url); strings.Contains(page, "companies/fund") || !strings.Contains(page, "companies/entity-1") {
 		t.Errorf("want a link only for the company:\n%s", page)
 	}
-	clitest.RequireShown(t, clitest.MustRun(t, s.As("entity-2", "emission", "enforcement", "list", "fund")...), "M-1")
+	pagetest.RequireShown(t, clitest.MustRun(t, s.As("entity-2", "emission", "enforcement", "list", "fund")...), "M-1")
 
 	tables := t.TempDir()
 	clitest.MustRun(t, "audit", s.Publish(), "--genesis", s.Genesis, "--export", tables)

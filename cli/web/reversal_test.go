@@ -12,10 +12,13 @@ import (
 
 	"carbonledger/cli/clitest"
 	"carbonledger/cli/exit"
+	"carbonledger/cli/internal/pagetest"
 	"carbonledger/internal/browsertest"
+	"carbonledger/internal/longtest"
 )
 
 func TestVerificationShowsReversals(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	s := clitest.NewSolo(t, "--parameter", "one.person=on")
 	url := site(t, s)
@@ -44,8 +47,8 @@ func TestVerificationShowsReversals(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		clitest.RequireShown(t, string(page), c.period)
-		clitest.RefuseShown(t, string(page), "permanently", "cannot be undone", "永久", "不可撤回")
+		pagetest.RequireShown(t, string(page), c.period)
+		pagetest.RefuseShown(t, string(page), "permanently", "cannot be undone", "永久", "不可撤回")
 		verify := []string{"receipt", "verify", file, "--genesis", s.Genesis, "--api", s.Address, "--online"}
 		clitest.MustRun(t, verify...)
 
@@ -57,22 +60,22 @@ func TestVerificationShowsReversals(t *testing.T) {
 		}
 		said, _ := io.ReadAll(answer.Body)
 		_ = answer.Body.Close()
-		clitest.RequireShown(t, string(said), `"problem":""`, c.shown)
+		pagetest.RequireShown(t, string(said), `"problem":""`, c.shown)
 		uploads[file] = c.shown
 	}
 	for query, want := range map[string]string{
 		"WIND:900": "This serial number is void", "WIND:901": "Reversible until", "WIND:1050": "and 0 t stand", "entity-1": "reversed (t): 900",
 	} {
 		_, page := get(t, url+"/en/ccer/serial?q="+query)
-		clitest.RequireShown(t, page, want)
+		pagetest.RequireShown(t, page, want)
 	}
-	clitest.RequireShown(t, clitest.MustRun(t, "ccer", "why", "WIND:1", "--api", s.Address), "this number is void", "V-1")
+	pagetest.RequireShown(t, clitest.MustRun(t, "ccer", "why", "WIND:1", "--api", s.Address), "this number is void", "V-1")
 
 	play(s, "auditor take-state-root", "ccer-registry ccer register SUN --project Sun --to entity-1 --tonnes 1 --document R")
 	proof := filepath.Join(t.TempDir(), "retirement.proof")
 	clitest.MustRun(t, "ccer", "certificate", "--cancellation", "R-1", "--out", proof, "--api", s.Address)
 	verify := []string{"prove", "verify", proof, "--genesis", s.Genesis, "--api", s.Address, "--online"}
-	clitest.RequireShown(t, clitest.MustRun(t, verify...), "100 t stand", "reversible until")
+	pagetest.RequireShown(t, clitest.MustRun(t, verify...), "100 t stand", "reversible until")
 
 	t.Run("in a browser", func(t *testing.T) {
 		ctx := browsertest.Start(t)
@@ -87,7 +90,7 @@ func TestVerificationShowsReversals(t *testing.T) {
 				t.Fatal(err)
 			}
 			text, _ := chromedp.Run(ctx, chromedp.Evaluate[string](`document.getElementById('result').innerText`))
-			clitest.RequireShown(t, text, want)
+			pagetest.RequireShown(t, text, want)
 		}
 	})
 	play(s, "ccer-registry ccer reverse R-1 --holder entity-1 --tonnes 1"+why)

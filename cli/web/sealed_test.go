@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"carbonledger/cli/clitest"
+	"carbonledger/cli/internal/pagetest"
 	"carbonledger/internal/driver"
 	"carbonledger/internal/envelope"
 	"carbonledger/tx"
@@ -109,12 +110,12 @@ func TestAuditWarnsOfAnAmbiguousKey(t *testing.T) {
 
 	report := filepath.Join(t.TempDir(), "report.html")
 	audit := []string{"audit", m.Publish(), "--genesis", m.Genesis, "--report", report}
-	clitest.RequireShown(t, clitest.MustRun(t, audit...), "passed", "WARNING: exchange revealed an ambiguous key in the session A-1")
-	clitest.RequireShown(t, clitest.MustRun(t, append(audit, "--json")...),
+	pagetest.RequireShown(t, clitest.MustRun(t, audit...), "passed", "WARNING: exchange revealed an ambiguous key in the session A-1")
+	pagetest.RequireShown(t, clitest.MustRun(t, append(audit, "--json")...),
 		`"verdict":"passed"`, `"ambiguous_keys":[{"keeper":"exchange","session":"A-1"}]`)
 	page, err := os.ReadFile(report)
 	m.must(err)
-	clitest.RequireShown(t, string(page), "Warning: ambiguous keys", "A-1")
+	pagetest.RequireShown(t, string(page), "Warning: ambiguous keys", "A-1")
 }
 
 // TestSealedSessionsAreShown compares the site, the queries, the audit and the export with one history.
@@ -144,13 +145,13 @@ func TestSealedSessionsAreShown(t *testing.T) {
 			"end_cause=void session=held sealed=true",
 		},
 	} {
-		clitest.RequireShown(t, clitest.MustRun(t, m.As("entity-2", strings.Fields("query "+query)...)...), texts...)
+		pagetest.RequireShown(t, clitest.MustRun(t, m.As("entity-2", strings.Fields("query "+query)...)...), texts...)
 	}
 
 	report, tables := filepath.Join(t.TempDir(), "report.html"), t.TempDir()
 	result := clitest.MustRun(t, "audit", m.Publish(), "--genesis", m.Genesis, "--policy", filepath.Join(m.Dir, "policy.txt"),
 		"--json", "--report", report, "--export", tables)
-	clitest.RequireShown(t, result, `"sealed_sessions":[{"session":"keyless","day":"2024-01-02","was_held":false,"bids_opened":0,`,
+	pagetest.RequireShown(t, result, `"sealed_sessions":[{"session":"keyless","day":"2024-01-02","was_held":false,"bids_opened":0,`,
 		`"absent":["registry"]},{"session":"held"`,
 		`"was_held":true,"bids_opened":1,"bids_void":1,"sold":1234,"keepers":["registry","exchange"],"absent":[]}]`)
 	for file, texts := range map[string][]string{
@@ -161,6 +162,6 @@ func TestSealedSessionsAreShown(t *testing.T) {
 	} {
 		content, err := os.ReadFile(file)
 		m.must(err)
-		clitest.RequireShown(t, string(content), texts...)
+		pagetest.RequireShown(t, string(content), texts...)
 	}
 }

@@ -104,6 +104,7 @@ func (m *image) differs(fs vfs.FS, size int) string {
 // removal. The disk that is left holds what was there before the operation in
 // progress, or after it, and nothing else.
 func TestCrashAnywhere(t *testing.T) {
+	longtest.Slow(t)
 	longtest.Sequential(t)
 	const size = 300
 	disk, r := disktest.NewMem(), rand.New(rand.NewPCG(4, 2))
@@ -258,6 +259,7 @@ func TestFailedSync(t *testing.T) {
 // error. Only in the very last record of the write-ahead log does it look like
 // a torn write, which loses that record.
 func TestFlippedByte(t *testing.T) {
+	longtest.Slow(t)
 	longtest.Sequential(t)
 	const size = 700
 	fs := vfs.NewCrashableMem()

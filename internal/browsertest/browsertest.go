@@ -25,7 +25,9 @@ func Start(t *testing.T) context.Context {
 		t.Skip("no browser: run tools/browser/install")
 	}
 	allocated, stop := chromedp.NewExecAllocator(t.Context(), append(chromedp.DefaultExecAllocatorOptions[:],
-		chromedp.ExecPath(programs[i]), chromedp.NoSandbox, chromedp.Flag("accept-lang", "zh-CN"), chromedp.WSURLReadTimeout(patience))...)
+		chromedp.ExecPath(programs[i]), chromedp.NoSandbox, chromedp.Flag("accept-lang", "zh-CN"), chromedp.WSURLReadTimeout(patience),
+		// Each page compiles axe again and runs it once or twice, so optimising it costs more time than it saves.
+		chromedp.Flag("js-flags", "--no-maglev --no-opt"), chromedp.DisableGPU)...)
 	t.Cleanup(stop)
 	ctx, end := chromedp.NewContext(allocated)
 	t.Cleanup(end)

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"reflect"
 	"runtime"
-	"runtime/debug"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -39,16 +38,15 @@ func TestMutants(t *testing.T) {
 			break
 		}
 	}
-	all := append(fieldMutants(t, h), byteMutants(h)...)
+	all := append(fieldMutants(t, h), byteMutants(h, longtest.Size(7, 1))...)
 	all = append(all, orderMutants(h)...)
-	if len(all) < 3000 {
+	if len(all) < longtest.Size(700, 3000) {
 		t.Fatalf("only %d mutants", len(all))
 	}
 	var caught, next atomic.Int64
 	var work sync.WaitGroup
 	dir, trusted := t.TempDir(), policy(t)
-	defer debug.SetGCPercent(debug.SetGCPercent(400)) // as the command has it
-	for range 2 * runtime.NumCPU() {                  // each waits for the disk when it keeps its evidence
+	for range 2 * runtime.NumCPU() { // each waits for the disk when it keeps its evidence
 		work.Go(func() {
 			for i := next.Add(1) - 1; int(i) < len(all); i = next.Add(1) - 1 {
 				m := all[i]
@@ -110,10 +108,10 @@ func (h *history) with(i int, entry []byte) [][]byte {
 	return all
 }
 
-// byteMutants flips a bit of every byte, and cuts and lengthens every entry.
-func byteMutants(h *history) (all []mutant) {
+// byteMutants flips a bit of the bytes that are a stride apart, and cuts and lengthens every entry.
+func byteMutants(h *history, stride int) (all []mutant) {
 	for i, e := range h.entries {
-		for at := range e {
+		for at := i % stride; at < len(e); at += stride {
 			b := slices.Clone(e)
 			b[at] ^= 1 << (at % 8)
 			all = append(all, mutant{fmt.Sprintf("bit %d of byte %d", at%8, at), i, h.with(i, b)})

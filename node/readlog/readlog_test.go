@@ -213,6 +213,7 @@ func TestOldDaysGo(t *testing.T) {
 
 // TestRepeatedReads take one line a minute, and one reader cannot fill the disk.
 func TestRepeatedReads(t *testing.T) {
+	longtest.Slow(t)
 	longtest.Sequential(t)
 	dir, c := t.TempDir(), noon(20261216)
 	l := open(t, dir, c)

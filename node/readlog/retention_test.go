@@ -35,6 +35,7 @@ func fileNames(t *testing.T, dir string) (names []string) {
 }
 
 func TestWrongClockDeletesNothing(t *testing.T) {
+	longtest.Slow(t)
 	longtest.Sequential(t)
 	for name, c := range map[string]struct {
 		years   int

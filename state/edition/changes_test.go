@@ -78,6 +78,7 @@ func listedExceptions(t *testing.T) (all []string) {
 // TestChangedInputs changes each input of each plant, in every month and in a random one. A change that favours the
 // firm must be refused, open a finding, or be listed in the manual.
 func TestChangedInputs(t *testing.T) {
+	longtest.Slow(t)
 	longtest.Sequential(t)
 	e, listed := bundled(t, 2025), listedExceptions(t)
 	tried, unseen, runs := map[string]bool{}, map[string]bool{}, 0

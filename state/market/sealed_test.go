@@ -113,8 +113,8 @@ func (l *ledger) voidBid(random *rand.Rand, party string, bid tx.Bid, other *tx.
 // also gets void bids.
 func TestSealedAwardsEqualOpenOnes(t *testing.T) {
 	longtest.Sequential(t)
-	const days, sessionsADay, bidders = 20, 100, 8
-	for seed := range days {
+	const sessionsADay, bidders = 100, 8
+	for seed := range longtest.Size(3, 20) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			if seed > 0 {
 				longtest.Slow(t)
@@ -244,6 +244,7 @@ func TestBidsAreFinalWhileKeepersAreAwaited(t *testing.T) {
 }
 
 func TestRemovalDuringTheSlotStillEndsItsBids(t *testing.T) {
+	longtest.Slow(t)
 	longtest.Sequential(t)
 	l := crowdedSealedSession(t, 2*crowd)
 	l.acceptAll([][]byte{

@@ -22,6 +22,7 @@ var vectorFile = flag.String("vectors", "", "run this file of vectors instead of
 
 // TestVectors plays files of cases as signed transactions. Each file's "about" describes its format.
 func TestVectors(t *testing.T) {
+	longtest.Slow(t)
 	longtest.Sequential(t)
 	files, err := filepath.Glob("testdata/*.json")
 	if err != nil {

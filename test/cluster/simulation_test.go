@@ -16,13 +16,14 @@ import (
 	"time"
 
 	"carbonledger/consensus"
+	"carbonledger/internal/longtest"
 	"carbonledger/tx"
 	"carbonledger/tx/quorum"
 )
 
 var (
 	firstSeed = flag.Uint64("first-seed", 0, "first seed that TestSimulation runs")
-	seeds     = flag.Uint64("seeds", 4, "number of consecutive seeds that TestSimulation runs")
+	seeds     = flag.Uint64("seeds", longtest.Size[uint64](2, 4), "number of consecutive seeds that TestSimulation runs")
 	stepCount = flag.Int("steps", 16, "number of steps in each schedule of TestSimulation")
 )
 

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"carbonledger/consensus"
+	"carbonledger/internal/longtest"
 	"carbonledger/tx"
 )
 
@@ -28,7 +29,11 @@ const forkBound = 2 * (2 * hop)
 //	go test ./test/cluster -run TestTwinsSimulation -v -timeout 1h -twin-seeds 75
 func TestTwinsSimulation(t *testing.T) {
 	t.Parallel()
-	for voters := 3; voters <= 6; voters++ {
+	mostVoters := 6
+	if *twinSeeds == 1 {
+		mostVoters = longtest.Size(4, 6)
+	}
+	for voters := 3; voters <= mostVoters; voters++ {
 		var sum twinOutcome
 		for i := range *twinSeeds {
 			seed := *firstSeed + i

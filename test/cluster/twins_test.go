@@ -46,7 +46,8 @@ func (c *Cluster) wantNamed(when string, names ...string) {
 func TestTwinIsStopped(t *testing.T) {
 	longtest.Slow(t)
 	t.Parallel()
-	for _, test := range []struct{ voters, lead int }{{3, 0}, {5, 0}, {3, 100}, {5, 100}} {
+	tests := []struct{ voters, lead int }{{5, 0}, {3, 100}, {3, 0}, {5, 100}}
+	for _, test := range longtest.Size(tests[:2], tests) {
 		t.Run(fmt.Sprintf("voters=%d/lead=%d", test.voters, test.lead), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				c := newTwinCluster(t, test.voters, 1, logIfFailed(t))

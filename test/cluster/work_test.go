@@ -18,6 +18,9 @@ import (
 func onEachVersion(t *testing.T, quota int, test func(*testing.T, *Cluster)) {
 	t.Parallel()
 	for version := uint32(1); version <= state.ProtocolVersion; version++ {
+		if version > 1 && version < longtest.Size[uint32](state.ProtocolVersion, 2) {
+			continue // the sample is the oldest and the newest version
+		}
 		t.Run(fmt.Sprint("version ", version), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				c := New(t, Options{Voters: 3, Entities: 2, NoConservation: true, Found: func(f *tx.Founding) {

@@ -128,7 +128,7 @@ var storedBusiness = []openBusiness{{
 func TestActivationWithOpenBusiness(t *testing.T) {
 	longtest.Slow(t)
 	reservePorts(t)
-	for _, b := range storedBusiness {
+	for _, b := range longtest.Size(storedBusiness[len(storedBusiness)-1:], storedBusiness) {
 		t.Run(b.set, func(t *testing.T) {
 			var before, after map[string]any
 			t.Run(fmt.Sprint("version ", b.version), func(t *testing.T) { before = b.finishUnder(t, b.version) })

@@ -17,7 +17,7 @@ import (
 )
 
 var (
-	seeds = flag.Int("sim.seeds", 6, "how many seeds to play")
+	seeds = flag.Int("sim.seeds", longtest.Size(3, 6), "how many seeds to play")
 	steps = flag.Int("sim.steps", 120, "how many steps a seed has: a batch of business or a fault each")
 	first = flag.Uint64("sim.seed", 1, "the first seed")
 	long  = flag.Int("sim.minutes", 0, "for how many minutes of the network's time a seed is played, in place of steps")

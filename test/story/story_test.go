@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"carbonledger/consensus"
+	"carbonledger/internal/longtest"
 	"carbonledger/test/cluster"
 	"carbonledger/tx"
 
@@ -25,6 +26,7 @@ import (
 )
 
 func TestStories(t *testing.T) {
+	longtest.Slow(t)
 	datadriven.Walk(t, "testdata", func(t *testing.T, path string) {
 		synctest.Test(t, func(t *testing.T) {
 			s := &story{t: t, raws: map[string][]byte{}}

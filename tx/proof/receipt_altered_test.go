@@ -108,6 +108,7 @@ func TestAlteredReceipts(t *testing.T) {
 // TestSpareCosignature checks a receipt with one more cosignature than the policy requires. An altered file may verify
 // without that cosignature, but must prove the same.
 func TestSpareCosignature(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	l, p := newTestLog(t), testPolicy(t, 1, "a", "b")
 	file := l.receipt(3, "a", "b").Encode()

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"carbonledger/internal/longtest"
 )
 
 // leafData is the entry with this index of every log in these tests.
@@ -184,6 +186,7 @@ func TestRootsAreRFC6962(t *testing.T) {
 // TestProofsAreRFC6962: inclusion and consistency proofs are the definition's,
 // and verify. At the smallest sizes and around full tiles it is every proof.
 func TestProofsAreRFC6962(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	k, d := kept{}, definition{}
 	growTree(t, k, nil, 600)

@@ -58,6 +58,7 @@ func TestAmendedAuctionInABrowser(t *testing.T) {
 	b, o, pictures := newBrowser(t), newOffice(auctionNetwork(t)), t.ArtifactDir()
 	axe, err := os.ReadFile(axeFile)
 	must(t, err)
+	b.bilingual = true
 	inspect := func(name string) {
 		b.click("中文").inspect(string(axe), pictures, name+"-zh")
 		b.click("English").inspect(string(axe), pictures, name+"-en")

@@ -42,7 +42,10 @@ func newBrowser(t *testing.T) *tab {
 	}
 	// Each page compiles axe again and runs it once or twice, so optimising it costs more time than it saves.
 	unoptimised := chromedp.Flag("js-flags", "--no-maglev --no-opt")
-	allocated, stop := chromedp.NewExecAllocator(t.Context(), append(chromedp.DefaultExecAllocatorOptions[:], unoptimised,
+	// A new frame for each page would take a sixth of the time.
+	sameFrame := chromedp.Flag("disable-features", "RenderDocument,ProactivelySwapBrowsingInstance,PaintHolding,Translate")
+	allocated, stop := chromedp.NewExecAllocator(t.Context(), append(chromedp.DefaultExecAllocatorOptions[:],
+		unoptimised, sameFrame, chromedp.DisableGPU,
 		chromedp.ExecPath(program), chromedp.NoSandbox, chromedp.WindowSize(1280, 900), chromedp.WSURLReadTimeout(patience))...)
 	t.Cleanup(stop)
 	return (&tab{t: t, ctx: allocated}).newTab()
@@ -235,6 +238,8 @@ func (b *tab) printedPages() int {
 // inspectBoth inspects the present page, and then its translation. It returns to the first language.
 func (b *tab) inspectBoth(axe, dir, name string) {
 	b.t.Helper()
+	defer func(before bool) { b.bilingual = before }(b.bilingual)
+	b.bilingual = true
 	for range 2 {
 		seen, err := evaluate[[2]string](b, `[document.documentElement.lang, translation.innerText]`)
 		must(b.t, err)

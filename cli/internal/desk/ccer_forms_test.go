@@ -293,6 +293,7 @@ func TestCCERPagesNameWhatIsSigned(t *testing.T) {
 }
 
 func TestCCERColleagues(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	n := newNetwork(t, "")
 	n.submit("ministry", "ministry ministry-2", n.account(tx.MarketRegulator, "regulator", "Regulator"))

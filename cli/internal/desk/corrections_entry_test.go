@@ -243,6 +243,7 @@ func TestCorrectionAndStatementInABrowser(t *testing.T) {
 	b.click("下一步").shows("700.00元 600.00元").inspect(string(axe), dir, "check")
 	b.click("签名")
 	n.person("bank-2").approveAll()
+	b.bilingual = true
 	for p, paths := range map[*person][]string{
 		bank: {"corrections", "corrections/payments", bank.entryIn("en/corrections/payments", "600.00 Corrected").path[3:]},
 		firm: {"account/statement?item=CEA23", "account/statement?print=1"},

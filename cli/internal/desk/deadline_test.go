@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"carbonledger/cli/clitest"
+	"carbonledger/internal/longtest"
 )
 
 // blockedReport is a year whose months are all filed, and whose last open finding is answered.
@@ -19,6 +20,7 @@ func blockedReport(t *testing.T) (n *network, sheet string) {
 }
 
 func TestDeadlineStaysInViewWhileBlocked(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	n, sheet := blockedReport(t)
 	company, province := n.person("entity-1"), n.person("region")
@@ -66,6 +68,7 @@ func TestDeadlineStaysInViewWhileBlocked(t *testing.T) {
 }
 
 func TestReportIsNotDeclaredWithoutItsTotal(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	const form = "en/emissions/file/report?year=2025"
 	n, sheet := blockedReport(t)
@@ -98,6 +101,7 @@ func TestReportIsNotDeclaredWithoutItsTotal(t *testing.T) {
 }
 
 func TestMissingMonthDoesNotHideTheReportsDeadline(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	n, sheet := inApril(t)
 	company, province := n.person("entity-1"), n.person("region")

@@ -4,9 +4,12 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"carbonledger/internal/longtest"
 )
 
 func TestNoValuePassesBesideABrokenRule(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	n, sheet := inApril(t)
 	n.run("entity-1 emission file month --month 1,2,3 " + sheet)

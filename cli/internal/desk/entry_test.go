@@ -116,6 +116,7 @@ func TestTwoIssuesInOneEntryOweNothing(t *testing.T) {
 }
 
 func TestProvinceLearnsWhatWasTakenBack(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	n := shortFirm(t)
 	n.run("entity-1 transfer --to entity-2 --instrument CEA22 --tonnes 8,000")
@@ -144,6 +145,7 @@ func TestEntryOfAnOrderThatAFreezeCuts(t *testing.T) {
 }
 
 func TestEntryOfAnOrderAtAnOutsideExchange(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	n := wrap(t, clitest.Traded(t))
 	contains(t, n.person("entity-1").get("en/account/statement?from=2024-01-01").text(), "Order to ", " traded")

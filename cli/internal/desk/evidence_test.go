@@ -43,6 +43,7 @@ func (p *person) fileLink(s shown, content string) string {
 }
 
 func TestEvidenceThatIsAbsentLooksAbsent(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	o, sheet := withoutEvidence(t)
 	firm, province := o.seat("entity-1"), o.seat("region")
@@ -74,6 +75,7 @@ func TestEvidenceThatIsAbsentLooksAbsent(t *testing.T) {
 }
 
 func TestEvidenceOpensBeforeFiling(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	o, sheet := withoutEvidence(t)
 	firm := o.seat("entity-1")
@@ -97,6 +99,7 @@ func TestEvidenceOpensBeforeFiling(t *testing.T) {
 }
 
 func TestEvidenceOfAYearIsOneArchive(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	o, _ := withoutEvidence(t)
 	firm, path := o.seat("entity-1"), "en/archive/firms/entity-1/2025"

@@ -230,6 +230,7 @@ func TestFilesInABrowser(t *testing.T) {
 	contains(t, string(saved), "plan")
 	n.run(endOfYear, "entity-1 emission file month --month 1 "+sheet)
 	skipped := firm.post(firm.sign(planForm, plan("second plan")...).path, "skip-upload", "true")
+	b.bilingual = true
 	for name, path := range map[string]string{
 		"year": yearFiles, "later": "en/files/", "skipped": skipped.path, "refused": firm.sign(planForm, plan("third plan")...).path,
 		"month": "en/emissions?year=2025&month=unit-1/1",

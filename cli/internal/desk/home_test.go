@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"carbonledger/cli/clitest"
+	"carbonledger/internal/longtest"
 	"carbonledger/tx"
 )
 
@@ -93,6 +94,7 @@ func TestHomeAndStatementNameTheSigners(t *testing.T) {
 }
 
 func TestHomeOfEveryRoleHasFigures(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	for _, version := range []uint32{1, 2, 3, 4} {
 		n := wrap(t, clitest.NewSoloOn(t, version))

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"carbonledger/cli/web"
+	"carbonledger/internal/longtest"
 	"carbonledger/node/api"
 	"carbonledger/tx"
 )
@@ -57,6 +58,7 @@ func TestOnlyEndedMonthsAreDue(t *testing.T) {
 }
 
 func TestYearColumnAddsOnlyQuantities(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	n, sheet := inApril(t)
 	n.run("entity-1 emission file month --month 1,2,3 " + sheet)

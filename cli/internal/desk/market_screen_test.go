@@ -76,6 +76,7 @@ func TestTradingFitsOneScreen(t *testing.T) {
 	}
 	buyer := n.person("entity-1")
 	b.at(buyer)
+	b.bilingual = true
 	for _, instrument := range []string{"WIND", "CEA23"} {
 		for _, c := range [][2]string{{"zh", "下一步：买入"}, {"en", "Continue to buy"}} {
 			b.do(chromedp.EmulateViewport(1366, 660),

@@ -37,6 +37,7 @@ func (b *tab) fitsLaptop(name, selector string, height float64) {
 	b.t.Helper()
 	axe, err := os.ReadFile(axeFile)
 	must(b.t, err)
+	b.bilingual = true
 	for _, l := range [][2]string{{"-en", "中文"}, {"-zh", "English"}} {
 		b.do(chromedp.EmulateViewport(1366, 768))
 		bottom, err := evaluate[float64](b, `document.querySelector(%s).getBoundingClientRect().bottom + scrollY`, selector)

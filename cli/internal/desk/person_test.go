@@ -3,6 +3,7 @@ package desk_test
 import (
 	"bytes"
 	"crypto/rand"
+	"fmt"
 	"html"
 	"io"
 	"mime/multipart"
@@ -127,6 +128,12 @@ var zeroHash = strings.Repeat("ab", 32)
 
 // shortFirm is a market on an open day, on which entity-1 is 5,000 t short and entity-2 has allowances to sell.
 func shortFirm(t *testing.T, parameters ...string) *network {
+	return wrap(t, clitest.CopyOf(t, fmt.Sprint("short firm ", parameters), func() *clitest.Solo {
+		return foundShortFirm(t, parameters).Solo
+	}))
+}
+
+func foundShortFirm(t *testing.T, parameters []string) *network {
 	n := newNetwork(t, "engine.day=ledger engine.listed=ledger engine.block=ledger obligation.deadline.2023=2024-01-31 "+
 		strings.Join(parameters, " "))
 	issue := "registry issue --stage adjustment --document D --table " + zeroHash + n.cosign("region")

@@ -11,6 +11,7 @@ import (
 
 	"carbonledger/cli/clitest"
 	"carbonledger/cli/internal/desk"
+	"carbonledger/internal/longtest"
 	"carbonledger/node/audit"
 	"carbonledger/tx"
 
@@ -116,7 +117,12 @@ func TestEveryScreen(t *testing.T) {
 	name := strings.NewReplacer("/", "_", "?", "_", "&", "_").Replace
 	for p, paths := range screens {
 		b.at(p)
-		for _, path := range slices.Concat(prefixed("zh/", paths), prefixed("en/", paths)) {
+		all := slices.Concat(prefixed("zh/", paths), prefixed("en/", paths))
+		var sample []string // has each screen in one language
+		for i, path := range paths {
+			sample = append(sample, []string{"zh/", "en/"}[i%2]+path)
+		}
+		for _, path := range longtest.Size(sample, all) {
 			b.do(chromedp.Navigate(p.root + path))
 			if text := b.text(); !strings.HasSuffix(path, "nothing") &&
 				(strings.Contains(text, "cannot be shown") || strings.Contains(text, "无法显示")) {

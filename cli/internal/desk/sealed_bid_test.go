@@ -20,6 +20,7 @@ import (
 	"carbonledger/cli/internal/documents/server"
 	"carbonledger/cli/internal/documents/store"
 	"carbonledger/internal/envelope"
+	"carbonledger/internal/longtest"
 	"carbonledger/node/api"
 	"carbonledger/tx"
 )
@@ -198,6 +199,7 @@ func TestSealedBidFromTicketToAward(t *testing.T) {
 }
 
 func TestSealedBidNeedsItsCodeOnEveryRoute(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	for route, rights := range map[string]string{"inbox": "view,trade", "ledger": "view,trade,prepare", "file": "view,trade"} {
 		t.Run(route, func(t *testing.T) {

@@ -10,6 +10,7 @@ import (
 
 	"carbonledger/cli/internal/desk/form"
 	"carbonledger/cli/internal/desk/page"
+	"carbonledger/internal/longtest"
 	"carbonledger/tx"
 )
 
@@ -56,6 +57,7 @@ func TestSigningPageLeadsWithASentence(t *testing.T) {
 }
 
 func TestApprovalTakesOnePage(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	for _, prepared := range []bool{false, true} {
 		o := newOffice(newNetwork(t, ""))

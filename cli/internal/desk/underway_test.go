@@ -49,6 +49,7 @@ func TestHomeDropsARefusalOnceANewApplicationIsUnderWay(t *testing.T) {
 }
 
 func TestACorrectionUnderWayHidesNoMonthThatIsDue(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	n, sheet := inApril(t)
 	n.addKey("entity-1", "entity-1+second", "view,approve")

@@ -95,6 +95,7 @@ func TestVersion3OffersNothingOfVersion4(t *testing.T) {
 }
 
 func TestEachAuthorityHasItsOwnRestriction(t *testing.T) {
+	longtest.Slow(t)
 	t.Parallel()
 	const form = "en/actions/RestrictAccount"
 	n := bothMarkets(t)

@@ -16,10 +16,12 @@ import (
 
 // dataYear is a network at the start of the data year 2025, whose verifier has three people.
 func dataYear(t *testing.T) *network {
-	n := newNetwork(t, "obligation.deadline.2025=2026-12-31", "--instrument", "CEA25:2025:70.00")
-	n.addKey("verifier", "verifier-3", "all")
-	n.run("ministry emission edition publish --year 2025 --document E-1")
-	return n
+	return wrap(t, clitest.CopyOf(t, "data year", func() *clitest.Solo {
+		n := newNetwork(t, "obligation.deadline.2025=2026-12-31", "--instrument", "CEA25:2025:70.00")
+		n.addKey("verifier", "verifier-3", "all")
+		n.run("ministry emission edition publish --year 2025 --document E-1")
+		return n.Solo
+	}))
 }
 
 const endOfYear = "timekeeper clock set 2026-01-05T09:00:00+08:00"
@@ -99,9 +101,7 @@ func TestComplianceYearInABrowser(t *testing.T) {
 	axe, err := os.ReadFile(axeFile)
 	must(t, err)
 	inspect := func(name string) {
-		b.inspect(string(axe), t.ArtifactDir(), "en-"+name)
-		b.click("中文").inspect(string(axe), t.ArtifactDir(), "zh-"+name)
-		b.click("English")
+		b.inspectBoth(string(axe), t.ArtifactDir(), name)
 	}
 	firm, officer, colleague := n.person("entity-1"), n.person("region"), n.person("region-2")
 	registry := []*person{n.person("registry"), n.person("registry-2")}

@@ -32,7 +32,7 @@ func TestWorstCases(t *testing.T) {
 	longtest.Slow(t)
 	b := &Builder{Options: state.Options{FS: vfs.NewMem()}}
 	defer func() { check(b.Close()) }()
-	for _, c := range Cases() {
+	for i, c := range Cases() {
 		t.Run(c.Name, func(t *testing.T) {
 			trial, err := b.Build(c)
 			if err != nil {
@@ -42,14 +42,15 @@ func TestWorstCases(t *testing.T) {
 			if got := rule.For(&trial.all[0]).Operation; got != c.Operation() {
 				t.Fatalf("the input is a %s", got)
 			}
-			if err := checkTrial(t, trial); err != nil {
+			if err := checkTrial(t, trial, i%longtest.Size(5, 1) == 0); err != nil {
 				t.Fatal(err)
 			}
 		})
 	}
 }
 
-func checkTrial(t *testing.T, trial *Trial) (err error) {
+// checkTrial checks the work of one operation. With fill, it also checks transactions that are full of them.
+func checkTrial(t *testing.T, trial *Trial, fill bool) (err error) {
 	defer catch(&err)
 	cold := trial.fork()
 	defer func() { check(cold.Close()) }()
@@ -59,7 +60,7 @@ func checkTrial(t *testing.T, trial *Trial) (err error) {
 	if single.Work > mostForOne {
 		t.Errorf("one lawful operation needs %d units, which is too near the limit of %d", single.Work, state.MaxTransactionWork)
 	}
-	if trial.Alone {
+	if trial.Alone || !fill {
 		warm := trial.send(trial.World, trial.all[0])
 		sameWork(t, &single, &warm)
 		t.Logf("one: %d units, %d bytes stored", single.Work, single.Stored)

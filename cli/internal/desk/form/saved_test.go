@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"carbonledger/cli/internal/desk/vault"
+	"carbonledger/internal/longtest"
 )
 
 func newStore(t *testing.T) Store {
@@ -28,6 +29,7 @@ func emptyInput(t *testing.T) *Input {
 }
 
 func TestStoreDropsOnlyUnlistedForms(t *testing.T) {
+	longtest.Slow(t)
 	synctest.Test(t, func(t *testing.T) {
 		s := newStore(t)
 		save := func(title string, want error) string {
