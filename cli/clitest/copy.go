@@ -19,8 +19,8 @@ type original struct {
 	requests  [][][]byte
 }
 
-// CopyOf returns a copy of the network that build makes, with an empty read log. The first call with a name builds the
-// network, and later ones only replay its requests. All copies have the same genesis document and keys.
+// CopyOf returns a copy of the network that build makes, with an empty read log. Once a network of this name has been
+// built, a call only replays its requests. All copies have the same genesis document and keys.
 func CopyOf(t *testing.T, name string, build func() *Solo) *Solo {
 	t.Helper()
 	kept, ok := originals.Load(name)

@@ -196,7 +196,7 @@ func allEqual(t *testing.T, seed uint64, ledgerMatches bool, files []*File, rows
 func TestYears(t *testing.T) {
 	longtest.Slow(t)
 	t.Parallel()
-	for seed, ledgerMatches := range longtest.Size(map[uint64]bool{1: true}, map[uint64]bool{1: true, 20240716: false}) {
+	for seed, ledgerMatches := range map[uint64]bool{1: true, 20240716: false} {
 		files := []*File{year(t, "2024"), year(t, "2025")}
 		all, _ := allEqual(t, seed, ledgerMatches, files, 59, 17)
 		// 5,244 × 99.98 % − 6.47 − 5,215 Mt can come from older vintages only.

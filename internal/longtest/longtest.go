@@ -6,14 +6,19 @@ import (
 	"os"
 	"runtime/debug"
 	"slices"
+	"strings"
 	"testing"
 )
 
-// Variable is the environment variable that turns the slow tests on. With the value "full", they play all their cases.
+// Variable is the environment variable that turns the slow tests on.
 const Variable = "CARBONLEDGER_SLOW_TESTS"
 
-// Most of what tests allocate is short-lived, so collecting it less often saves a fifth of their time.
-func init() { debug.SetGCPercent(400) }
+// Most of what tests allocate is short-lived, so they collect it as rarely as CI does. Benchmarks keep their pace.
+func init() {
+	if os.Getenv("GOGC") == "" && !strings.Contains(strings.Join(os.Args, " "), "-test.bench") {
+		debug.SetGCPercent(400)
+	}
+}
 
 // Slow skips a test that is not nearly instant, unless Variable is set or -run selects tests.
 func Slow(t *testing.T) {
@@ -23,9 +28,9 @@ func Slow(t *testing.T) {
 	}
 }
 
-// Size chooses between a sample of a test's seeds or cases, which the gate plays, and all of them.
+// Size chooses a sample of a test's seeds or cases, or all of them if CARBONLEDGER_FULL_TESTS is set.
 func Size[T any](sample, full T) T {
-	if os.Getenv(Variable) == "full" {
+	if os.Getenv("CARBONLEDGER_FULL_TESTS") != "" {
 		return full
 	}
 	return sample

@@ -26,7 +26,7 @@ type mutant struct {
 }
 
 // TestMutants alters every field of every record of a small chain, one by one,
-// and every byte, and has all validators sign what came out, as if all of them
+// and every byte (every seventh in the sample), and has all validators sign what came out, as if all of them
 // conspired: the audit finds each one. What is altered in the last block keeps
 // the true checkpoint: another last block that nobody saw before is no lie.
 func TestMutants(t *testing.T) {

@@ -129,11 +129,11 @@ func TestCIFailsUnlessEveryStepPassed(t *testing.T) {
 func TestCIAddsTheReleaseCheckOnRequest(t *testing.T) {
 	t.Parallel()
 	s := newSandbox(t,
-		"1 compute compile - - gate: true", "2 wait lint - - gate: true", "2 wait generated - - gate: true",
-		"2 wait touched - - quick: true",
+		`1 compute compile - - gate: echo "full [${CARBONLEDGER_FULL_TESTS:-}]"`,
+		"2 wait lint - - gate: true", "2 wait generated - - gate: true", "2 wait touched - - quick: true",
 		"2 wait nginx - - release: # covers: site :!site/*_test.go\nfalse")
-	s.want(".ci/run", 0, "--release runs all of these: nginx", "steps: 4 passed, 0 failed")
-	s.want(".ci/run --release", 1, "FAILED nginx", "steps: 4 passed, 1 failed")
+	s.want(".ci/run", 0, "full []", "--release runs all of these: nginx", "steps: 4 passed, 0 failed")
+	s.want(".ci/run --release", 1, "full [1]", "FAILED nginx", "steps: 4 passed, 1 failed")
 	s.want(".ci/run --release lint", 2, "the gate and the release check")
 	s.write("site/page_test.go", "")
 	s.want(".ci/run quick", 0, "steps: 5 passed, 0 failed")

@@ -12,6 +12,7 @@ import (
 
 	"carbonledger/internal/longtest"
 	"carbonledger/internal/release"
+	"carbonledger/state"
 )
 
 // openBusiness is what a release's stored network has left open on 2026-03-03.
@@ -141,6 +142,25 @@ func TestActivationWithOpenBusiness(t *testing.T) {
 			}
 		})
 	}
+}
+
+// TestActivationOfEveryVersion takes the oldest stored network to the newest protocol version, with a deposit under each.
+func TestActivationOfEveryVersion(t *testing.T) {
+	longtest.Slow(t)
+	reservePorts(t)
+	n := unpack(t, filepath.Join("testdata", release.Version1))
+	n.Start(n.Validators...)
+	ask := asking(t, n)
+	for version := uint32(2); version <= state.ProtocolVersion; version++ {
+		day := n.AwaitSame().Time.Day().Next()
+		ask(fmt.Sprintf("@@ministry protocol set %d --from %s --yes", version, day))
+		ask(fmt.Sprintf("@timekeeper clock set %sT09:00:00+08:00 --yes", day))
+		ask(fmt.Sprintf("@@bank deposit --to entity-1 --yuan 1.00 --reference V-%d --yes", version))
+		if have := n.AwaitSame().ProtocolVersion; have != version {
+			t.Fatalf("the ledger follows version %d, want %d", have, version)
+		}
+	}
+	awaitAudit(t, n)
 }
 
 // finishUnder runs the stored network into the next day, and returns the rows of the lists that show the result.

@@ -54,7 +54,7 @@ func busyNetwork(t *testing.T, dir string) *network {
 	return n
 }
 
-// TestEveryScreen inspects each kind of screen in both languages and at both widths.
+// TestEveryScreen inspects each kind of screen at both widths, and in both languages. The sample has one language.
 func TestEveryScreen(t *testing.T) {
 	b, dir, pictures := newBrowser(t), exampleYear(t), t.ArtifactDir()
 	b.bilingual = true

@@ -3,7 +3,7 @@
 //
 // A file for each rule module registers its cases with add. One operation runs alone with
 //
-//	go test ./cli/internal/worstcase -v -run 'TestWorstCases/Deposit'
+//	CARBONLEDGER_FULL_TESTS=1 go test ./cli/internal/worstcase -v -run 'TestWorstCases/Deposit'
 package worstcase
 
 import (

@@ -1,6 +1,7 @@
 package worstcase
 
 import (
+	"hash/crc32"
 	"slices"
 	"testing"
 
@@ -32,7 +33,7 @@ func TestWorstCases(t *testing.T) {
 	longtest.Slow(t)
 	b := &Builder{Options: state.Options{FS: vfs.NewMem()}}
 	defer func() { check(b.Close()) }()
-	for i, c := range Cases() {
+	for _, c := range Cases() {
 		t.Run(c.Name, func(t *testing.T) {
 			trial, err := b.Build(c)
 			if err != nil {
@@ -42,7 +43,9 @@ func TestWorstCases(t *testing.T) {
 			if got := rule.For(&trial.all[0]).Operation; got != c.Operation() {
 				t.Fatalf("the input is a %s", got)
 			}
-			if err := checkTrial(t, trial, i%longtest.Size(5, 1) == 0); err != nil {
+			// The sample is chosen by name, so that a new case does not change it.
+			fill := crc32.ChecksumIEEE([]byte(c.Name))%longtest.Size[uint32](5, 1) == 0
+			if err := checkTrial(t, trial, fill); err != nil {
 				t.Fatal(err)
 			}
 		})

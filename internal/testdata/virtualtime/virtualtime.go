@@ -10,8 +10,10 @@ import (
 	"net"
 	"os"
 	"os/signal"
+	"strings"
 	"sync"
 	"sync/atomic"
+	"syscall"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -54,9 +56,11 @@ var (
 	lastPort  atomic.Int32
 )
 
-// newAddress returns a loopback address on which nothing real listens.
+// host is the loopback address of all listeners in memory. No connection to it reaches the real network.
+const host = "127.0.0.77"
+
 func newAddress() *net.TCPAddr {
-	return &net.TCPAddr{IP: net.IPv4(127, 0, 0, 77), Port: int(lastPort.Add(1))}
+	return &net.TCPAddr{IP: net.ParseIP(host), Port: int(lastPort.Add(1))}
 }
 
 func listen(network, address string) (net.Listener, error) {
@@ -70,9 +74,12 @@ func listen(network, address string) (net.Listener, error) {
 
 // dial leaves other addresses to the real network. A port without a listener refuses at once, so the clock goes on.
 func dial(dialer *net.Dialer, ctx context.Context, network, address string) (net.Conn, error) {
+	if !strings.HasPrefix(address, host+":") {
+		return dialer.DialContext(ctx, network, address)
+	}
 	l, ok := listeners.Load(address)
 	if !ok {
-		return dialer.DialContext(ctx, network, address)
+		return nil, syscall.ECONNREFUSED
 	}
 	return l.(*listener).DialContext(ctx)
 }
