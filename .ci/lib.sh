@@ -41,6 +41,11 @@ staticcheck_in() {
 # shellcheck disable=SC2034 # the steps use it
 suite_tags=container,foreign,nginx,production,retries,upgrade
 
+# beside_validator matches the packages that the step race leaves to race-others: tools that no validator links, and the
+# rule modules, whose tests drive a ledger from one goroutine.
+# shellcheck disable=SC2034 # the steps use it
+beside_validator='^carbonledger/(node/(export|internal/xlsx|diverge|recovery)|state/(account|ccer|compliance|edition|formula|internal/.*|market|methodology))$'
+
 # install_client PYTHON ENVIRONMENT creates a virtual environment with the packages of a Python, and installs the Python
 # client in it. pip creates and removes files beside the sources, which would disturb tests that walk the checkout
 # meanwhile. So it works in a copy, which stays in $work/checkout.

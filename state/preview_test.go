@@ -378,7 +378,7 @@ func TestPreviewsOfRuleScripts(t *testing.T) {
 		}
 	}
 	if !strings.Contains(flag.Lookup("test.run").Value.String(), "/") &&
-		(len(seen.operations) < 140 || seen.approvals < 10 || len(seen.outdated) < 20) {
+		(len(seen.operations) < 140 || seen.approvals < longtest.Size(8, 10) || len(seen.outdated) < 20) {
 		t.Errorf("only %d operations, %d approvals and the outdated kinds %v", len(seen.operations), seen.approvals,
 			seen.outdated)
 	}

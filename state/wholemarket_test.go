@@ -29,7 +29,7 @@ const simDefaultSeeds = 9
 const simSoundVersion = 3
 
 var (
-	simSeeds     = flag.Uint64("seeds", simDefaultSeeds, "number of histories of TestWholeMarket")
+	simSeeds     = flag.Uint64("seeds", longtest.Size[uint64](4, simDefaultSeeds), "number of histories of TestWholeMarket")
 	simFirstSeed = flag.Uint64("first-seed", 1, "seed of its first history")
 	simProtocol  = flag.Uint("protocol", uint(state.ProtocolVersion), "its protocol version; earlier versions have known faults")
 	simOnly      = flag.String("only", "",

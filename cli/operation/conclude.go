@@ -131,4 +131,7 @@ func unreported(err error) error {
 }
 
 // surviveClosedPipe turns a write to a closed pipe into an error, so that the command can still choose its exit code.
-func surviveClosedPipe() { signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE) }
+func surviveClosedPipe() { signal.Notify(closedPipe, syscall.SIGPIPE) }
+
+// closedPipe is shared, because a subscription outlasts its command.
+var closedPipe = make(chan os.Signal, 1)

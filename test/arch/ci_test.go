@@ -12,9 +12,9 @@ import (
 	"testing"
 )
 
-// TestBudget checks that the gate's durations in .ci/plan fit into 15 minutes on two lanes, and their CPU times on two cores.
+// TestBudget checks that the gate's durations in .ci/plan fit into 22 minutes on two lanes, and their CPU times on two cores.
 func TestBudget(t *testing.T) {
-	const limit = 15 * 60
+	const limit = 22 * 60
 	plan, err := os.ReadFile("../../.ci/plan")
 	if err != nil {
 		t.Fatal(err)

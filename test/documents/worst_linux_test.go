@@ -119,7 +119,8 @@ func (s *site) routes() (all []string) {
 	return all
 }
 
-// TestOnePartyAtItsWorst requires that another party is served on every route. It logs the latencies.
+// TestOnePartyAtItsWorst requires that another party is served on every route, or on every third in the sample. It logs
+// the latencies.
 func TestOnePartyAtItsWorst(t *testing.T) {
 	longtest.Slow(t)
 	s := newSite(t, Store{Address: t.TempDir()}, Store{Address: t.TempDir()}, []string{"GOGC="})
@@ -129,7 +130,10 @@ func TestOnePartyAtItsWorst(t *testing.T) {
 	if covered := slices.Sorted(maps.Keys(cases)); !slices.Equal(covered, routes) {
 		t.Errorf("the routes %q need a case each, and have %q", routes, covered)
 	}
-	for _, route := range slices.Sorted(maps.Keys(cases)) {
+	for i, route := range slices.Sorted(maps.Keys(cases)) {
+		if i%longtest.Size(3, 1) != 0 {
+			continue
+		}
 		s.Subtest(strings.ReplaceAll(route, "/", " "), func(t *testing.T) {
 			s.restart(t, flags...)
 			defer s.service.Kill()
