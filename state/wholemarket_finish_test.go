@@ -58,6 +58,9 @@ func (r *simRun) finish() {
 		day := w.nextDay
 		w.nextDay = simBusinessDay(day, 1)
 		w.openDay(day, false)
+		if w.head.OpenDay == 0 { // the day before opened late, so it closed only now, and this one waits for its reconciliation
+			w.reconcileSome(0)
+		}
 		clear(refusals)
 		for range stepsPerDay {
 			for _, chore := range w.openBusiness() {

@@ -23,7 +23,7 @@ import (
 	"carbonledger/state"
 )
 
-const simDefaultSeeds = 9
+const simDefaultSeeds = 13
 
 // simSoundVersion is the first protocol version under which the invariants hold, except those of simFinalVersion.
 const simSoundVersion = 3
