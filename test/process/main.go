@@ -7,9 +7,11 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+
+	"carbonledger/internal/longtest"
 )
 
-var long = flag.Bool("long", false, "run the whole suite, and not only its smoke tests")
+var long = flag.Bool("long", false, "run the whole suite with its slow tests, and not only its smoke tests")
 
 // Main runs the tests, and runs those that lost a precondition once more. It returns the exit code.
 func Main(m *testing.M) int {
@@ -40,6 +42,11 @@ func MainWithSmoke(m *testing.M, smoke string) int {
 }
 
 func run(m *testing.M) (code int, err error) {
+	if *long {
+		if err := os.Setenv(longtest.Variable, "1"); err != nil {
+			return 1, err
+		}
+	}
 	dir, err := os.MkdirTemp("", "carbonledger-test-")
 	if err != nil {
 		return 1, err
