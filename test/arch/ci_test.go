@@ -164,11 +164,14 @@ func TestCIWarnsOfTheBudget(t *testing.T) {
 	t.Parallel()
 	const event = `{"Action":"pass","Package":"carbonledger/p","Test":"Test'$n'","Elapsed":'$n'.5}`
 	s := newSandbox(t,
-		"2 wait slow 0 999 gate: sleep 1",
+		"2 wait slow 0 999 gate: sleep 1", "2 compute late 0 999 release: sleep 1",
 		"2 compute fast 999 999 gate: for n in $(seq 11); do echo '"+event+"'; done >$CI_STEP/tests.1")
 	out := s.want(".ci/run", 0, "warning: slow took", "Slowest tests: 11.5 s p Test11 10.5 s p Test10", "2.5 s p Test2")
 	if strings.Contains(out, "warning: fast") || strings.Contains(out, " Test1 ") {
 		t.Errorf("want one warning and ten tests: %s", out)
+	}
+	if out := s.want(".ci/run --release", 0, "warning: late took"); strings.Contains(out, "warning: slow") {
+		t.Errorf("the gate's budget was applied to all cases of its tests: %s", out)
 	}
 }
 
