@@ -7,11 +7,9 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
-
-	"carbonledger/internal/longtest"
 )
 
-var long = flag.Bool("long", false, "run the whole suite with its slow tests, and not only its smoke tests")
+var long = flag.Bool("long", false, "run the whole suite, and not only its smoke tests")
 
 // Main runs the tests, and runs those that lost a precondition once more. It returns the exit code.
 func Main(m *testing.M) int {
@@ -28,12 +26,16 @@ func Main(m *testing.M) int {
 // and none if that is empty.
 func MainWithSmoke(m *testing.M, smoke string) int {
 	flag.Parse()
-	if selected := flag.Lookup("test.run").Value; !*long && selected.String() == "" {
-		if smoke == "" {
+	if selected := flag.Lookup("test.run").Value; selected.String() == "" {
+		pattern := smoke
+		if *long {
+			pattern = "." // without a pattern, longtest.Slow would skip its tests
+		}
+		if pattern == "" {
 			fmt.Println("skipped: this suite runs only with -long or -run")
 			return 0
 		}
-		if err := selected.Set(smoke); err != nil {
+		if err := selected.Set(pattern); err != nil {
 			fmt.Fprintln(os.Stderr, err)
 			return 1
 		}
@@ -42,11 +44,6 @@ func MainWithSmoke(m *testing.M, smoke string) int {
 }
 
 func run(m *testing.M) (code int, err error) {
-	if *long {
-		if err := os.Setenv(longtest.Variable, "1"); err != nil {
-			return 1, err
-		}
-	}
 	dir, err := os.MkdirTemp("", "carbonledger-test-")
 	if err != nil {
 		return 1, err
