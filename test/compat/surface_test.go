@@ -28,6 +28,8 @@ var surfaces = map[string]func(*network) []string{
 	"json":    (*network).routes,
 	"metrics": (*network).metrics,
 	"web":     (*network).pages,
+
+	"declared-metrics": (*network).declaredMetrics,
 }
 
 // goneFrom names what the program lacks of one of the set's surfaces.
@@ -228,6 +230,7 @@ var (
 	metricType   = regexp.MustCompile(`(?m)^# TYPE (carbonledger_.*)`)
 	metricSample = regexp.MustCompile(`(?m)^(carbonledger_\w+)\{(.*)\}`)
 	metricLabel  = regexp.MustCompile(`(\w+)="`)
+	metricRow    = regexp.MustCompile("(?m)^\\| `(carbonledger_\\w+)` \\| (\\w+) \\| `?([^`|]*)")
 )
 
 func (n *network) metrics() (all []string) {
@@ -244,6 +247,17 @@ func (n *network) metrics() (all []string) {
 			for _, label := range metricLabel.FindAllStringSubmatch(m[2], -1) {
 				all = append(all, m[1]+" label "+label[1])
 			}
+		}
+	}
+	return all
+}
+
+// declaredMetrics include those that a healthy network does not serve. Their page is generated from the source.
+func (n *network) declaredMetrics() (all []string) {
+	for _, m := range metricRow.FindAllStringSubmatch(string(read(n.T, "../../docs/reference/metrics.md")), -1) {
+		all = append(all, m[1]+" "+m[2])
+		for label := range strings.FieldsSeq(strings.ReplaceAll(m[3], ",", "")) {
+			all = append(all, m[1]+" label "+label)
 		}
 	}
 	return all
